@@ -346,14 +346,14 @@ spec:
             - --config-file=/run/quorate/etcd.yaml
           workingDir: /
           env:
-            - name: MEMORY_LIMIT_MIB
+            - name: QUORATE_MEMORY_MIB
               valueFrom:
                 resourceFieldRef:
                   containerName: etcd
                   resource: limits.memory
                   divisor: 1Mi
             - name: GOMEMLIMIT
-              value: $(MEMORY_LIMIT_MIB)000000
+              value: $(QUORATE_MEMORY_MIB)000000
             - name: GOTRACEBACK
               value: none
           ports:

@@ -94,6 +94,8 @@ export type HashCheck = {
   readonly raftIndex?: bigint;
   /** Set if the voters' revisions have contradicted each other since, so that a new comparison is due. */
   readonly isContradicted?: true;
+  /** Set if the last comparison of these voters that had a result found a difference. */
+  readonly hasDiffered?: true;
   readonly checkedAtMs: number;
 };
 

@@ -124,6 +124,10 @@ const agentStatusSchema = v.object({
   damage: v.exactOptional(v.string()),
   /** The index that the database has applied. Reported only if the WAL ends before it. */
   rolledBackFrom: v.exactOptional(raftIndexSchema),
+  /** The raft term of that index. */
+  databaseTerm: v.exactOptional(raftIndexSchema),
+  /** Set if etcd is not started, because the data differs from the data of the other voters. */
+  isDisputed: v.exactOptional(v.boolean()),
   /** The raft indexes of `Marker.copied` and `Marker.verified`. Absent in older agents. */
   copiedAtIndex: v.exactOptional(raftIndexSchema),
   verifiedAtIndex: v.exactOptional(raftIndexSchema),

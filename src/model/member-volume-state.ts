@@ -67,6 +67,7 @@ export type Volume =
       readonly peers?: ReadonlyMap<EtcdId, string>;
       /** The raft index that the database has applied, and the minor of its cluster version. Absent if unknown. */
       readonly databaseIndex?: bigint;
+      readonly databaseTerm?: bigint;
       readonly databaseMinor?: number;
       /** Why the agent cannot read the database. etcd may still be able to start. */
       readonly databaseError?: string;

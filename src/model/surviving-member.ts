@@ -12,6 +12,8 @@ export type Survivor = {
   readonly rolledBackFrom?: bigint;
   /** Set if the data was copied from another cluster, and so cannot be started as it is. */
   readonly isCopy?: true;
+  /** Set if the member does not start, because its data differs from the data of the other voters. */
+  readonly isDisputed?: true;
 };
 
 /** The value of `spec.survivor` that selects the member with the newest log. */

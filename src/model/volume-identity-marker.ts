@@ -51,6 +51,8 @@ export type Marker = {
   readonly quotaBytes?: number;
   /** The member whose damaged data was quarantined. Set until its replacement serves, which is not replaced again. */
   readonly damagedMember?: EtcdId;
+  /** The member whose data differs from a majority that may be wrong. A start could overwrite the last correct copy. */
+  readonly disputedMember?: EtcdId;
   /** When the member last received the database of a leader, including any corruption in it. */
   readonly copied?: MemberAtIndex;
   /** When this agent last found that all voters have the same data. */
@@ -78,6 +80,7 @@ const markerSchema = v.object({
   removedMember: v.exactOptional(etcdIdSchema),
   quotaBytes: v.exactOptional(v.number()),
   damagedMember: v.exactOptional(etcdIdSchema),
+  disputedMember: v.exactOptional(etcdIdSchema),
   copied: v.exactOptional(memberAtIndexSchema),
   verified: v.exactOptional(memberAtIndexSchema),
 });

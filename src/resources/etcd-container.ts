@@ -30,8 +30,8 @@ export function fromEtcdLimit(
 
 const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
   // Go lets its heap double between two collections. One MB for each MiB makes it collect at 95% of the limit instead.
-  fromEtcdLimit('MEMORY_LIMIT_MIB', 'memory', '1Mi'),
-  { name: 'GOMEMLIMIT', value: '$(MEMORY_LIMIT_MIB)000000' },
+  fromEtcdLimit('QUORATE_MEMORY_MIB', 'memory', '1Mi'),
+  { name: 'GOMEMLIMIT', value: '$(QUORATE_MEMORY_MIB)000000' },
   // The stack trace of a panic would push the error out of the termination message. etcd logs its own stack traces.
   { name: 'GOTRACEBACK', value: 'none' },
 ];

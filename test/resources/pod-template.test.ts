@@ -8,7 +8,7 @@ import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 /** If this hash changes, the next operator upgrade restarts every member of every cluster. */
-const GOLDEN_HASH = '2e7e31442225433f';
+const GOLDEN_HASH = 'bc1e5417db00b3cf';
 
 function hashOf(template: PodTemplate): string {
   return createHash('sha256').update(JSON.stringify(template)).digest('hex').slice(0, 16);
@@ -125,7 +125,7 @@ describe('the Pod template', () => {
       podTemplate(aResolvedSpec({ podTemplate: { env } }))
         .spec.containers[0]?.env?.filter(({ name }) => name === 'GOMEMLIMIT')
         .map(({ value }) => value);
-    assert.deepEqual(valuesOf([]), ['$(MEMORY_LIMIT_MIB)000000']);
+    assert.deepEqual(valuesOf([]), ['$(QUORATE_MEMORY_MIB)000000']);
     assert.deepEqual(valuesOf([{ name: 'GOMEMLIMIT', value: 'off' }]), ['off']);
 
     const env = [{ name: 'GOMEMLIMIT', valueFrom: { resourceFieldRef: { resource: 'limits.memory' } } }];

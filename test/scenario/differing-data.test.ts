@@ -127,8 +127,35 @@ for (const version of TRIED_ETCD_VERSIONS) {
     // At a restart, it is etcd that finds the difference, and exits.
     scenario.kill(2, 'etcd');
     await journal.waitForLine(2, { decision: 'wait', reason: 'HashMismatch' });
+
+    // etcd cannot compare a compacted revision, so it would start and receive the leader's database.
+    await writeAndCompact(scenario);
+    const { podUid } = journal.statuses.get(2) ?? {};
+    await scenario.local().deletePod(2);
+    await journal.until('the next Pod holds the data too', () => {
+      const status = journal.statuses.get(2);
+      return status?.podUid !== podUid && status?.decision.reason === 'HashMismatch';
+    });
+
+    scenario.kill(1, 'etcd', 'SIGSTOP');
+    await journal.until('the data is offered for a recovery', () => {
+      const status = journal.statuses.get(2);
+      return status?.decision.reason === 'QuorumLost' && status.lastEntry !== undefined;
+    });
+    assert.ok(readFileSync(databaseOf(scenario, 2)).includes(ORIGINAL_VALUE));
     assert.deepEqual(journal.findLines(undefined, { decision: 'remove-orphan' }), []);
     assert.deepEqual(quarantined(scenario, 2), []);
+  });
+
+  test(`F20: the voters can be compared when nothing was written after a compaction (${version})`, async (t) => {
+    const scenario = await startCluster(t, { size: 3, version, etcdOptions: EARLY_SNAPSHOTS });
+    await waitUntilHealthy(scenario, 3);
+    await moveLeaderTo(scenario, 0);
+    const down = suspendMember(scenario, 1);
+    await writeAndCompact(scenario);
+    down.resume();
+
+    await waitUntilCopyIsVerified(scenario, 1);
   });
 
   test(`F20: a member that has caught up by snapshot becomes a witness again (${version})`, async (t) => {
@@ -139,10 +166,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const writer = startWriter(scenario);
     await writer.waitForWrites(200);
     down.resume();
-    await scenario.journal.until('the copy is verified', () => {
-      const { copiedAtIndex, verifiedAtIndex } = scenario.journal.statuses.get(1) ?? {};
-      return Number(copiedAtIndex) > 200 && Number(verifiedAtIndex) >= Number(copiedAtIndex);
-    });
+    await waitUntilCopyIsVerified(scenario, 1);
     await writer.stop();
 
     await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
@@ -176,7 +200,24 @@ for (const version of TRIED_ETCD_VERSIONS) {
     down.resume();
 
     await scenario.journal.waitForLine(0, { decision: 'remove-orphan', reason: 'HashMismatch' });
+    await scenario.journal.waitForLine(2, { decision: 'set-data-aside' });
     await assertInvariants(scenario, { voters: 3, writers: [writer], etcdExits: 1 });
+  });
+}
+
+async function writeAndCompact(scenario: Scenario): Promise<void> {
+  const client = scenario.clients.of(scenario.clientUrl(0));
+  let revision = '';
+  for (let key = 0; key < 200; key++) {
+    revision = (await client.put(`key-${key}`).value('')).header.revision;
+  }
+  await client.kv.compact({ revision, physical: true });
+}
+
+async function waitUntilCopyIsVerified({ journal }: Scenario, ordinal: number): Promise<void> {
+  await journal.until('the copy is verified', () => {
+    const { copiedAtIndex, verifiedAtIndex } = journal.statuses.get(ordinal) ?? {};
+    return Number(copiedAtIndex) > 200 && Number(verifiedAtIndex) >= Number(copiedAtIndex);
   });
 }
 

@@ -42,6 +42,7 @@ export async function readDatabaseFacts(
 /** How far etcd has committed its work to a database file. A revision of -1 means that nothing was compacted. */
 export async function readDatabaseProgress(file: string): Promise<{
   readonly index: bigint;
+  readonly term: bigint;
   readonly compactRevision: bigint;
   readonly finishedCompactRevision: bigint;
 }> {
@@ -49,6 +50,7 @@ export async function readDatabaseProgress(file: string): Promise<{
   const numberAt = (key: string): bigint => meta.get(key)?.readBigInt64BE(0) ?? -1n;
   return {
     index: numberAt('consistent_index'),
+    term: numberAt('term'),
     compactRevision: numberAt('scheduledCompactRev'),
     finishedCompactRevision: numberAt('finishedCompactRev'),
   };

@@ -154,7 +154,7 @@ async function readDatabase(
 ): Promise<
   Pick<
     Extract<Volume, { kind: 'readable' }>,
-    'peers' | 'hasUnmanagedAuth' | `database${'Index' | 'Minor' | 'Error'}`
+    'peers' | 'hasUnmanagedAuth' | `database${'Index' | 'Minor' | 'Term' | 'Error'}`
   >
 > {
   if (wal.kind !== 'present') {
@@ -165,13 +165,14 @@ async function readDatabase(
     const peers = await readStoredPeers(directory);
     const isUnmanaged = marker.kind === 'none' || isUnderOtherService(peers.get(wal.memberId) ?? '');
     const { clusterVersion, isAuthEnabled } = await readDatabaseFacts(databaseOf(directory));
-    const { index } = await readDatabaseProgress(databaseOf(directory));
+    const { index, term } = await readDatabaseProgress(databaseOf(directory));
     // A new cluster has the version 3.0 until its members have agreed on one.
     const minor = parseEtcdVersion(clusterVersion)?.minor ?? 0;
 
     return {
       peers,
       databaseIndex: index,
+      databaseTerm: term,
       ...(minor > 0 && { databaseMinor: minor }),
       ...(isUnmanaged && isAuthEnabled && { hasUnmanagedAuth: true }),
     };

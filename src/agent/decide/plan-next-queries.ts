@@ -3,6 +3,7 @@ import type { EtcdStatus, LocalEtcd } from '../../model/local-etcd-state.ts';
 import { isStarted, votersOf } from '../../model/member.ts';
 import type { Marker } from '../../model/volume-identity-marker.ts';
 import { decideRolledBack } from './data/detect-rolled-back-volume.ts';
+import { isDisputed } from './data/inconsistent-data.ts';
 import { isMarkedAsRemoved } from './data/removed-member-data.ts';
 import { isLogTooOld } from './data/wal-with-v2-entries.ts';
 import { isQuotaTooLarge } from './disk-space/check-quota-fits-volume.ts';
@@ -198,6 +199,7 @@ function mayStartImmediately(view: MemberView): boolean {
     isOwnWithoutRecord(view, marker, wal) &&
     wal.isBlank !== true &&
     !isMarkedAsRemoved(marker, wal.memberId) &&
+    !isDisputed(view) &&
     !isLogTooOld(view) &&
     decideRolledBack(view) === undefined &&
     view.etcd.kind === 'at-gate' &&

@@ -91,6 +91,8 @@ export const TIMEOUTS_MS = {
   leadership: 600_000,
   /** The retry interval for a hash comparison that gave no result. */
   hashRetry: 30_000,
+  /** A difference can disappear, for example if the member receives a snapshot. */
+  hashRecheck: 300_000,
 } as const;
 
 /**

@@ -15,6 +15,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import { isFormerMember } from '../decide/data/adopted-data.ts';
 import { foreignPeerUrlOf, needsRebuild } from '../decide/data/detect-copied-volume.ts';
 import { databaseAheadOf } from '../decide/data/detect-rolled-back-volume.ts';
+import { isDisputed } from '../decide/data/inconsistent-data.ts';
 import { provenanceOf } from '../decide/data/independent-witnesses.ts';
 import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
 import { isLogMarkedClean } from '../decide/data/wal-with-v2-entries.ts';
@@ -263,14 +264,16 @@ function loweredSettingsOf(view: MemberView, before: StatusContent): Pick<AgentS
 function dataFaultsOf(
   view: MemberView,
   { reason }: Decision,
-): Pick<AgentStatus, 'damage' | 'rolledBackFrom'> {
-  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+): Pick<AgentStatus, 'damage' | 'rolledBackFrom' | 'databaseTerm' | 'isDisputed'> {
+  const { wal, databaseTerm = -1n } = view.volume.kind === 'readable' ? view.volume : {};
   const walError = wal?.kind === 'unreadable' ? wal.why : 'the WAL is blank';
   const damage = reason === 'DataUnreadable' ? walError : damageOf(view);
   const ahead = databaseAheadOf(view);
   return {
     ...(damage !== undefined && { damage }),
     ...(ahead !== undefined && { rolledBackFrom: String(ahead) }),
+    ...(ahead !== undefined && databaseTerm > 0n && { databaseTerm: String(databaseTerm) }),
+    ...(view.etcd.kind === 'at-gate' && isDisputed(view) && { isDisputed: true }),
   };
 }
 

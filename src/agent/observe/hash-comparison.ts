@@ -28,7 +28,7 @@ export class HashComparison {
 
   constructor(deps: HashComparisonDeps) {
     this.#deps = deps;
-    this.#check = this.#checkOf('', 'unknown');
+    this.#check = { membershipKey: '', verdict: 'unknown', checkedAtMs: deps.clock.nowMs() };
   }
 
   /** The result of the latest comparison, or `under-way` while it runs. Used in the next view. */
@@ -95,7 +95,16 @@ export class HashComparison {
   }
 
   #checkOf(membershipKey: string, verdict: HashCheck['verdict']): HashCheck {
-    return { membershipKey, verdict, checkedAtMs: this.#deps.clock.nowMs() };
+    const before = this.#check;
+    const hasDiffered =
+      verdict === 'unequal' ||
+      (verdict !== 'equal' && before.membershipKey === membershipKey && before.hasDiffered);
+    return {
+      membershipKey,
+      verdict,
+      checkedAtMs: this.#deps.clock.nowMs(),
+      ...(hasDiffered && { hasDiffered }),
+    };
   }
 }
 
@@ -144,16 +153,35 @@ export async function compareHashes(
   if (lowest === undefined || revisions.length < clientUrls.length) {
     return { verdict: 'unknown' };
   }
+
+  const result = await compareAt(maintenance, clientUrls, lowest, signal);
+  // At the compact revision, only the members that ran the compaction answer, from a cache. Nothing may be written
+  // later, as under a CORRUPT alarm.
+  return result.verdict === 'unknown' && new Set(revisions).size === 1
+    ? compareAt(maintenance, clientUrls, CURRENT_REVISION, signal)
+    : result;
+}
+
+const CURRENT_REVISION = 0n;
+
+async function compareAt(
+  maintenance: MaintenanceApi,
+  clientUrls: readonly string[],
+  revision: bigint,
+  signal: AbortSignal,
+): Promise<HashResult> {
   const known: (HashKv & { readonly url: string })[] = [];
   // Hash one member at a time: a member blocks while it hashes, and its clients need the other members.
   for (const url of clientUrls) {
-    const answer = await maintenance.hashKv(url, lowest, signal);
+    const answer = await maintenance.hashKv(url, revision, signal);
     if (answer.kind !== 'answered') {
       return { verdict: 'unknown' };
     }
     known.push({ url, ...answer.value });
   }
-  const verdict = hashVerdictOf(known);
+
+  const hasAdvanced = revision === CURRENT_REVISION && new Set(known.map((each) => each.revision)).size > 1;
+  const verdict = hasAdvanced ? 'unknown' : hashVerdictOf(known);
   const hashOf = (url: string): number | undefined => known.find((each) => each.url === url)?.hash;
   return verdict === 'unequal' ? findOutlier(clientUrls, (a, b) => hashOf(a) !== hashOf(b)) : { verdict };
 }

@@ -91,7 +91,9 @@ function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   return status === undefined
     ? !needsIntervention(observed, pod) &&
         (!isAgentUnresponsive(observed, pod) || mayAgentBeStarting(observed, pod))
-    : status.damage === undefined && (!waitsWithoutData(observed, status) || status.data !== null);
+    : status.damage === undefined &&
+        !status.isDisputed &&
+        (!waitsWithoutData(observed, status) || status.data !== null);
 }
 
 /** On a busy node, a new agent can miss the first-response timeout, which is meant for running agents. */
@@ -130,13 +132,16 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
     const from = rolledBackFrom(applied, status.data, walEnd) ?? inDatabase;
     // A recovery uses the database if the WAL ends before it.
     const last =
-      inDatabase !== undefined && walEnd && 'index' in walEnd ? { ...walEnd, index: inDatabase } : walEnd;
+      inDatabase !== undefined && walEnd && 'index' in walEnd
+        ? { term: raftNumber(status.databaseTerm ?? '') ?? walEnd.term, index: inDatabase }
+        : walEnd;
     return {
       name: pod.name,
       ordinal: pod.ordinal,
       isFenced: status.decision.reason === 'HeldForRecovery',
       last,
       ...(status.isCopy === true ? { isCopy: true as const } : {}),
+      ...(status.isDisputed && { isDisputed: true as const }),
       ...(from === undefined ? {} : { rolledBackFrom: from }),
     };
   });

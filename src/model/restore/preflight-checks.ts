@@ -19,7 +19,10 @@ export function checkQuorumLoss(request: RestoreRequest, cluster: ClusterFacts):
     return { reason: 'MembersReady', message };
   }
   const usable = cluster.survivors
-    .filter(({ isFenced, rolledBackFrom, isCopy }) => isFenced && rolledBackFrom === undefined && !isCopy)
+    .filter(
+      ({ isFenced, rolledBackFrom, isCopy, isDisputed }) =>
+        isFenced && rolledBackFrom === undefined && !isCopy && !isDisputed,
+    )
     .map(({ name }) => name);
   if (request.survivor === NEWEST && usable.length >= cluster.quorumSize) {
     const message = `${usable.join(', ')} have their data and can form a quorum, so they resume without any loss. To recover anyway, name one of them as the survivor (the member whose data is used).`;

@@ -215,8 +215,10 @@ function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed:
   const survivors = survivorsOf(observed);
   const hasSurvivor = survivors.length > 0;
   const newest = chooseSurvivor(NEWEST, survivors);
+  const rivals = newest === undefined ? [] : rivalsOf(newest, survivors).map((each) => each.name);
   // A recovery that might discard newer data must name its survivor.
-  const survivor = newest !== undefined && rivalsOf(newest, survivors).length > 0 ? newest.name : NEWEST;
+  const survivor = newest !== undefined && rivals.length > 0 ? newest.name : NEWEST;
+  const warning = rivals.length > 0 ? ` ${rivals.join(', ')} may have writes that ${survivor} lacks.` : '';
 
   // The empty values replace those of an earlier restore.
   const values = [
@@ -232,7 +234,7 @@ function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed:
   const command = `helm --namespace ${namespace} upgrade ${release} "\${${chart}}" --reuse-values --set ${settings.join()}`;
 
   return hasSurvivor
-    ? `Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`${command}\`.`
+    ? `Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`${command}\`.${warning}`
     : `Otherwise, if the release has backups, restore the newest one; all later writes will be lost: \`${command}\`.`;
 }
 

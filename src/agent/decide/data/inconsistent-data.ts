@@ -9,8 +9,9 @@ import { waitedMs } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { type EtcdId, type Member, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
-import { decideLeadershipTransfer, removeMember, wait } from '../build-decisions.ts';
+import { decideLeadershipTransfer, removeMember, wait, writeMarker } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { markerOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { copyToVerify, doubtAboutWitnesses } from './independent-witnesses.ts';
 
@@ -72,6 +73,11 @@ function waitWithCorruptAlarm(detail: string): Decision {
 
 /** Compares the voters' hashes at a common revision, once after each change of the voters (F20). */
 export function compareHashes(view: MemberView, quorum: Quorum): Decision | undefined {
+  const again = recheckDifference(view, quorum);
+  if (again !== undefined) {
+    return again;
+  }
+
   switch (verdictOn(view, quorum)) {
     case 'equal':
     case 'under-way':
@@ -101,26 +107,53 @@ export function compareHashes(view: MemberView, quorum: Quorum): Decision | unde
 }
 
 /** Compares the voters after this member has received a leader's database, so that the copy becomes a witness. */
-export function verifyCopy(view: MemberView): Decision | undefined {
+export function verifyCopy(view: MemberView, { dbSizeBytes }: EtcdStatus): Decision | undefined {
   const index = copyToVerify(view);
   const finding = findQuorum(view.voters);
   if (index === undefined || !finding.found || votersOf(finding.quorum.members).length < 2) {
     return undefined;
   }
 
-  const verdict = verdictOn(view, finding.quorum);
-  if (verdict === 'unasked' || (view.history.hashCheck.raftIndex ?? index) < index) {
-    const message = "This member has received a leader's database. Comparing the data of all voters.";
-    return compare(finding.quorum, 'HashesUnverified', message);
+  const { quorum } = finding;
+  const { odd, raftIndex = index, checkedAtMs } = view.history.hashCheck;
+  const again = recheckDifference(view, quorum);
+  if (again !== undefined) {
+    return again;
   }
-  return verdict === 'unequal'
-    ? wait(
-        'serving',
-        'HashMismatch',
-        `The voters have different data, and this member is a recent copy. ${DIVIDED_ADVICE}`,
-      )
-    : undefined;
+
+  const verdict = verdictOn(view, quorum);
+  if (verdict === 'unequal') {
+    const name = quorum.members.find(({ clientUrls }) => odd !== undefined && clientUrls[0] === odd)?.name;
+    const found =
+      name === undefined
+        ? 'The voters have different data'
+        : `The data of ${name} differs from the data of the other voters`;
+    return wait('serving', 'HashMismatch', `${found}, and this member is a recent copy. ${DIVIDED_ADVICE}`);
+  }
+
+  const isDue =
+    (verdict === 'unasked' || raftIndex < index) &&
+    view.nowMs - checkedAtMs >= dbSizeBytes * VERIFY_MS_PER_BYTE;
+  const message = "This member has received a leader's database. Comparing the data of all voters.";
+  return isDue ? compare(quorum, 'HashesUnverified', message) : undefined;
 }
+
+/** The time between two verifications. A hash blocks each voter for 9 s per GB, which is 1.5% of this time. */
+const VERIFY_MS_PER_BYTE = 600_000 / 1e9;
+
+/** Repeats a comparison that has found a difference, and reports the difference until there is a new result. */
+function recheckDifference(view: MemberView, quorum: Quorum): Decision | undefined {
+  const { hasDiffered, membershipKey } = view.history.hashCheck;
+  const verdict = verdictOn(view, quorum);
+  if (!hasDiffered || membershipKey !== membershipKeyOf(quorum.members) || verdict === 'unequal') {
+    return undefined;
+  }
+  return verdict === 'unasked'
+    ? compare(quorum, 'HashMismatch', RECHECK_MESSAGE)
+    : wait('serving', 'HashMismatch', RECHECK_MESSAGE);
+}
+
+const RECHECK_MESSAGE = 'The voters had different data in the last comparison. Comparing them again.';
 
 function hasSameVotersAsUnhashedStart(
   { history: { unhashedStart } }: MemberView,
@@ -136,7 +169,10 @@ function verdictOn(
   { members }: Quorum,
 ): HashCheck['verdict'] | 'unasked' {
   const { membershipKey, verdict, checkedAtMs } = hashCheck;
-  const isRetryDue = verdict === 'unknown' && nowMs - checkedAtMs >= TIMEOUTS_MS.hashRetry;
+  const ageMs = nowMs - checkedAtMs;
+  const isRetryDue =
+    (verdict === 'unknown' && ageMs >= TIMEOUTS_MS.hashRetry) ||
+    (verdict === 'unequal' && ageMs >= TIMEOUTS_MS.hashRecheck);
   return membershipKey !== membershipKeyOf(members) || isRetryDue || hashCheck.isContradicted
     ? 'unasked'
     : verdict;
@@ -144,7 +180,7 @@ function verdictOn(
 
 function compare(
   { members, leader }: Quorum,
-  reason: 'HashesUnverified' | 'DataCorrupt',
+  reason: 'HashesUnverified' | 'HashMismatch' | 'DataCorrupt',
   message: string,
 ): Decision {
   const clientUrls = votersOf(members)
@@ -163,7 +199,7 @@ function compare(
 }
 
 function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | undefined {
-  const { odd, agreeing = [] } = view.history.hashCheck;
+  const { odd, agreeing = [], checkedAtMs } = view.history.hashCheck;
   const voters = votersOf(quorum.members);
   const member = voters.find(({ clientUrls }) => odd !== undefined && clientUrls[0] === odd);
   const witnesses = voters.filter(({ clientUrls }) => agreeing.includes(clientUrls[0] ?? ''));
@@ -180,6 +216,9 @@ function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | 
       : waitWithCorruptAlarm(detail);
   }
 
+  if (view.nowMs - checkedAtMs >= TIMEOUTS_MS.hashRetry) {
+    return compare(quorum, 'HashMismatch', RECHECK_MESSAGE);
+  }
   return member.id === quorum.leader.id
     ? decideLeadershipTransfer(
         quorum,
@@ -200,7 +239,8 @@ const DIVIDED_ADVICE =
 
 /**
  * Handles a start that etcd's initial corruption check has rejected. The check fails on a difference from any one peer,
- * so the agent first compares the peers with each other. Without a quorum, etcd starts without the check.
+ * so the agent first compares the peers with each other. Without a quorum, etcd starts without the check,
+ * unless the data is already disputed.
  */
 export function decideRejectedByPeers(
   view: MemberView,
@@ -208,6 +248,13 @@ export function decideRejectedByPeers(
   memberId: EtcdId,
 ): Decision | undefined {
   const finding = findQuorum(view.voters);
+  if (!finding.found && isDisputed(view)) {
+    return wait(
+      'gated',
+      'QuorumLost',
+      'The other voters have no quorum. This member does not start, because its data differs from their data and would be overwritten. If the other voters do not return, recover from the member that has the correct data.',
+    );
+  }
   if (!finding.found) {
     // One failed query must not let the data serve.
     return waitedMs(view, 'gated') >= TIMEOUTS_MS.lostQuorum ? undefined : finding.wait;
@@ -220,19 +267,23 @@ export function decideRejectedByPeers(
   };
   const found = 'etcd does not start, because its data differs from the data of another voter';
   const { hashCheck } = view.history;
-  if (hashCheck.membershipKey === '' || hashCheck.checkedAtMs < sinceMs) {
+  const verdict = verdictOn(view, peers);
+  if (
+    hashCheck.membershipKey === '' ||
+    hashCheck.checkedAtMs < sinceMs ||
+    (verdict === 'unasked' && isDisputed(view))
+  ) {
     return {
       ...compare(peers, 'HashesUnverified', `${found}. Comparing the other voters.`),
       stage: 'starting',
     };
   }
 
-  const verdict = verdictOn(view, peers);
   if (verdict === 'under-way' || verdict === 'unknown') {
     return wait('starting', 'HashesUnverified', `${found}. Waiting for the comparison of the other voters.`);
   }
   // The rejection may no longer apply, so etcd must check again.
-  if (verdict === 'unasked' || view.nowMs - hashCheck.checkedAtMs >= TIMEOUTS_MS.damagedStart) {
+  if (verdict === 'unasked') {
     return undefined;
   }
 
@@ -240,14 +291,22 @@ export function decideRejectedByPeers(
     verdict === 'equal'
       ? doubtAboutWitnesses(view, peers.members, voters.length)
       : 'the other voters also differ from each other';
-  return doubt === undefined
-    ? {
-        kind: 'set-data-aside',
-        stage: 'gated',
-        reason: 'DataUnusable',
-        message: `${found}. A majority of the voters agrees, so the data is quarantined and the member rejoins as a new member.`,
-      }
-    : wait('starting', 'HashMismatch', `${found}, but ${doubt}. ${DIVIDED_ADVICE}`);
+  if (doubt === undefined) {
+    const message = `${found}. A majority of the voters agrees, so the data is quarantined and the member rejoins as a new member.`;
+    return { kind: 'set-data-aside', stage: 'gated', reason: 'DataUnusable', message };
+  }
+
+  const marker = markerOf(view);
+  const message = `${found}, but ${doubt}. ${DIVIDED_ADVICE}`;
+  return verdict === 'equal' && marker !== undefined && !isDisputed(view)
+    ? writeMarker({ ...marker, disputedMember: memberId }, 'starting', 'HashMismatch', message)
+    : wait('starting', 'HashMismatch', message);
+}
+
+/** etcd's own check does not protect disputed data, because the check passes after the peers have compacted. */
+export function isDisputed(view: MemberView): boolean {
+  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  return wal?.kind === 'present' && markerOf(view)?.disputedMember === wal.memberId;
 }
 
 /** Returns a key that identifies a set of voters, so that each set is compared only once. */

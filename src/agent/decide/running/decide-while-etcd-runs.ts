@@ -217,7 +217,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     markLogClean(view, status) ??
     recordRepair(view) ??
     recordProvenance(view, status) ??
-    verifyCopy(view) ??
+    verifyCopy(view, status) ??
     settled(view, status)
   );
 }

@@ -5,7 +5,7 @@ import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
 import type { PeerContact, Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { removeMember, wait } from '../build-decisions.ts';
-import { compareHashes, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
+import { compareHashes, isDisputed, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
 import { copyToVerify } from '../data/independent-witnesses.ts';
 import { decideSpaceAlarm, disarmSpaceAlarm } from '../disk-space/nospace-alarm.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
@@ -170,7 +170,7 @@ export function shouldKeepComparing(view: MemberView): boolean {
     isLocalEtcdLeader(view) ||
     copyToVerify(view) !== undefined ||
     view.etcd.kind === 'unresponsive' ||
-    (view.etcd.kind === 'at-gate' && view.etcd.failedStarts > 0)
+    (view.etcd.kind === 'at-gate' && (view.etcd.failedStarts > 0 || isDisputed(view)))
   );
 }
 

@@ -12,7 +12,7 @@ import { causeOfExit, type ExitCause, fatalErrorIn } from '../../../model/etcd-t
 import { isAlive, type LocalEtcd } from '../../../model/local-etcd-state.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
 import { wait, writeMarker } from '../build-decisions.ts';
-import { decideRejectedByPeers } from '../data/inconsistent-data.ts';
+import { decideRejectedByPeers, isDisputed } from '../data/inconsistent-data.ts';
 import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../timeouts.ts';
 import { markerOf } from './volume-data-ownership.ts';
 
@@ -22,6 +22,9 @@ type AtGate = Extract<LocalEtcd, { kind: 'at-gate' }>;
 /** Returns the decision after failed starts, or undefined if etcd should be started again. */
 export function decideFailedStarts(view: MemberView, wal: OwnWal): Decision | undefined {
   const { etcd } = view;
+  if (etcd.kind === 'at-gate' && isDisputed(view)) {
+    return decideRejectedByPeers(view, etcd, wal.memberId);
+  }
   if (etcd.kind !== 'at-gate' || etcd.failedStarts === 0) {
     return undefined;
   }

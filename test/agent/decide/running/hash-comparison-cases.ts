@@ -17,7 +17,7 @@ type Provenance = { readonly copiedAtIndex?: string; readonly verifiedAtIndex?: 
 /** Returns the result of a comparison in which only the voter `odd` differs. */
 export function outvoting(odd: number) {
   const agreeing = [0, 1, 2].filter((each) => each !== odd).map((each) => clientUrlOf(NAMES, each));
-  return { verdict: 'unequal', odd: clientUrlOf(NAMES, odd), agreeing } as const;
+  return { verdict: 'unequal', odd: clientUrlOf(NAMES, odd), agreeing, checkedAtMs: NOW_MS } as const;
 }
 
 /** Returns ordinals 0 and 2, whose agents report where their data came from. */
@@ -55,14 +55,37 @@ export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
     expected: 'compare-hashes HashesUnverified',
   },
   {
-    behaviour: 'reports a hash mismatch until the voters change',
-    view: aLeadingView({}, {}, { verdict: 'unequal', checkedAtMs: 0 }),
+    behaviour: 'reports a hash mismatch without a majority',
+    view: aLeadingView({}, {}, { verdict: 'unequal', checkedAtMs: NOW_MS }),
     expected: 'wait HashMismatch',
   },
   {
     behaviour: 'removes a follower whose data differs from the majority',
     view: aLeadingView({ siblings: witnesses() }, {}, outvoting(2)),
     expected: 'remove-orphan HashMismatch',
+  },
+  {
+    behaviour: 'compares again instead of removing a member on an old result',
+    view: aLeadingView(
+      { siblings: witnesses() },
+      {},
+      { ...outvoting(2), checkedAtMs: NOW_MS - TIMEOUTS_MS.hashRetry },
+    ),
+    expected: 'compare-hashes HashMismatch',
+  },
+  {
+    behaviour: 'checks periodically whether a difference still exists',
+    view: aLeadingView(
+      {},
+      {},
+      { ...outvoting(2), hasDiffered: true, checkedAtMs: NOW_MS - TIMEOUTS_MS.hashRecheck },
+    ),
+    expected: 'compare-hashes HashMismatch',
+  },
+  {
+    behaviour: 'reports a difference until a comparison disproves it',
+    view: aLeadingView({}, {}, { verdict: 'under-way', hasDiffered: true }),
+    expected: 'wait HashMismatch',
   },
   {
     behaviour: 'does not count a copy as a witness',
@@ -90,7 +113,7 @@ export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
         volume: dataVolume({ copied: { memberId: memberId(1), index: '90' } }),
       },
       { leaderId: memberId(0) },
-      { membershipKey: '' },
+      { membershipKey: '', checkedAtMs: 0 },
     ),
     expected: 'compare-hashes HashesUnverified',
   },

@@ -80,6 +80,20 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
     expected: 'resume OwnData',
   },
   {
+    behaviour: 'does not start disputed data in a new Pod',
+    view: aRestart({ volume: dataVolume({ disputedMember: memberId(1) }) }),
+    expected: 'compare-hashes HashesUnverified',
+  },
+  {
+    behaviour: 'does not start disputed data without a quorum',
+    view: aRestart({
+      volume: dataVolume({ disputedMember: memberId(1) }),
+      voters: { kind: 'silent', why: 'no response' },
+      history: aHistory('gated', TIMEOUTS_MS.lostQuorum),
+    }),
+    expected: 'wait QuorumLost',
+  },
+  {
     behaviour: 'tests an empty directory after a failed start',
     view: aRestart({ etcd: afterFailedStarts(1), intent: endedWith(DAMAGED) }),
     expected: 'test-start EtcdStarting',

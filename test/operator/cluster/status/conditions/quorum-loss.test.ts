@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterFactsOf } from '../../../../../src/cluster/cluster-state-for-restore.ts';
-import { quorumStartupDeadlineMs } from '../../../../../src/cluster/members/detect-quorum-loss.ts';
+import {
+  quorumStartupDeadlineMs,
+  survivorsOf,
+} from '../../../../../src/cluster/members/detect-quorum-loss.ts';
 import { checkSurvivors } from '../../../../../src/model/restore/preflight-checks.ts';
+import { chooseSurvivor, NEWEST } from '../../../../../src/model/surviving-member.ts';
 import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
 import { anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../../support/observed-objects-fixture.ts';
@@ -28,6 +32,29 @@ it('reports the survivors of a lost quorum, the recovery command, and how to fol
     quorumLostCondition(lost.withSpec(spec).observed).message,
     /get etcdrestore demo-recovery-g2 /,
   );
+});
+
+it('prefers a database whose lost WAL entries include an election to a member that lags', () => {
+  const { observed } = anObservedCluster(3)
+    .withoutPod(2)
+    .withAgentStatus(0, { lastEntry: { term: '3', index: '500' } })
+    .withAgentStatus(1, {
+      lastEntry: { term: '2', index: '400' },
+      rolledBackFrom: '1000',
+      databaseTerm: '3',
+    });
+  assert.equal(chooseSurvivor(NEWEST, survivorsOf(observed))?.name, 'demo-1');
+});
+
+it('does not expect a member with disputed data to complete a quorum', () => {
+  const decision = { since: new Date(NOW_MS).toISOString() };
+  const starting = anObservedCluster(2)
+    .gated(0, 'QuorumLost')
+    .gated(1, 'QuorumLost')
+    .withAgentStatus(0, { decision })
+    .withAgentStatus(1, { decision });
+  assert.equal(starting.condition('QuorumLost'), 'False MembersStarting');
+  assert.equal(starting.withAgentStatus(1, { isDisputed: true }).condition('QuorumLost'), 'True QuorumLost');
 });
 
 it('reports a lost quorum as soon as starting members exceed the timeout, and returns that deadline', () => {
