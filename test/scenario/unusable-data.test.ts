@@ -166,18 +166,16 @@ for (const [what, reason, damage] of [
     await writer.waitForWrites(50);
     await writer.stop();
     const kept = join(temporaryFolder(t), 'wal');
-    const from = journal.events.length;
     await whileDown(scenario, 0, () => {
       cpSync(onlyWal(scenario, 0), kept);
       damage(onlyWal(scenario, 0));
     });
-    await journal.until(
-      'the agent reports DataUnreadable, or etcd fails repeatedly',
-      () => journal.statuses.get(0)?.decision.reason === 'DataUnreadable' || etcdExits(scenario, 0, from) > 7,
-    );
+    await journal.until('the agent reports the damage', () => journal.statuses.get(0)?.damage !== undefined);
     assert.equal(journal.findLines(0, { decision: 'set-data-aside' }).length, 0);
     assert.equal(quarantined(scenario, 0).length, 0);
-    await whileDown(scenario, 0, () => cpSync(kept, onlyWal(scenario, 0)));
+
+    cpSync(kept, onlyWal(scenario, 0));
+    await scenario.local().deletePod(0);
     await assertInvariants(scenario, { voters: 1, writers: [writer], calls: {}, etcdExits: 20 });
   });
 }
@@ -244,14 +242,6 @@ function replaceIn(path: string, text: string, by: string): void {
     bytes.write(by, at);
   }
   writeFileSync(path, bytes);
-}
-
-function etcdExits(scenario: Scenario, ordinal: number, from: number): number {
-  return scenario.journal.events
-    .slice(from)
-    .filter(
-      (event) => event.kind === 'container-exited' && event.container === 'etcd' && event.ordinal === ordinal,
-    ).length;
 }
 
 function isJson(path: string): boolean {

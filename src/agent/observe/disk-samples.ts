@@ -38,6 +38,9 @@ const KEPT_MS = 60_000;
 /** A commit of the database writes a batch of requests, and takes longer than a WAL sync even on a fast disk. */
 const SLOW_COMMIT_MS = 1_000;
 
+/** bbolt syncs its data and then its meta page. Otherwise, a member with commits would seem twice as slow as its peers. */
+const SYNCS_PER_COMMIT = 2;
+
 /** An etcd that uses this share of its CPU while its database is blocked is computing a hash, not waiting for its disk. */
 const BUSY_CPU_SHARE = 0.3;
 
@@ -62,7 +65,7 @@ export function withSample(
   const commitMs = averageMs(grown('commitSeconds'), grown('commits'));
   const writeMs = Math.max(
     averageMs(after.syncSeconds - before.syncSeconds, syncs),
-    commitMs < SLOW_COMMIT_MS ? 0 : commitMs,
+    commitMs < SLOW_COMMIT_MS ? 0 : commitMs / SYNCS_PER_COMMIT,
     stalledMs,
   );
   const lateHeartbeats =

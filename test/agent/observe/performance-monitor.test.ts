@@ -109,6 +109,17 @@ for (const [what, change, isStalled] of [
   });
 }
 
+it('a disk has the same latency whether its commits or its WAL syncs are measured', async () => {
+  const { see } = anEtcd();
+  const idle = { committedIndex: 9, appliedIndex: 9, isInMaintenance: false, cpuSeconds: 0 };
+  const seen = [];
+  for (const step of [0, 1, 2]) {
+    const others = { backend: { ...idle, commits: step, commitSeconds: step * 1.5 } };
+    seen.push(await see({ count: step, seconds: step * 0.75, others }, UNRESPONSIVE, 1_500));
+  }
+  assert.deepEqual(seen.at(-1)?.diskPace, { quickerMs: 750, slowerMs: 750 });
+});
+
 it("the agent's own write shows a hung or read-only volume, and is not repeated while it hangs", async (t) => {
   const write = Promise.withResolvers<string>();
   const probeWrite = t.mock.fn(() => write.promise);
