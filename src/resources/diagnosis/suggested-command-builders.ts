@@ -48,7 +48,9 @@ export function patchSpec(
 
 /** Recovers from a surviving member, or from a backup if there is none. */
 export const recover: CommandBuilder = (context, symptom) => {
-  const hasNoSurvivor = context.cluster.status?.quorumLoss?.survivors?.length === 0;
+  // Server-side apply removes a list together with its last item.
+  const { survivors = [], canRecoverFromSurvivor } = context.cluster.status?.quorumLoss ?? {};
+  const hasNoSurvivor = canRecoverFromSurvivor === false && survivors.length === 0;
   return runPlugin('recover', hasNoSurvivor ? '--from-backup' : '')(context, symptom);
 };
 

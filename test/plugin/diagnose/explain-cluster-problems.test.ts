@@ -116,6 +116,22 @@ describe('the first line names the cause and the next command', () => {
       },
       'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo',
     ],
+    'a lost quorum without a survivor': [
+      {
+        pods: [0, 1, 2].map((ordinal) => anInspectedPod(ordinal, { ready: false })),
+        status: {
+          phase: 'Failed',
+          conditions: [lost],
+          quorumLoss: {
+            cause: 'VolumesLost',
+            lostMembers: [{ name: 'demo-0', message: 'data is damaged' }],
+            canRecoverFromSurvivor: false,
+            nextRecovery: { generation: 2, attempt: 1 },
+          },
+        },
+      },
+      'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo --from-backup',
+    ],
     'hung members': [
       {
         status: {
