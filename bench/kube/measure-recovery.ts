@@ -46,8 +46,7 @@ export async function measureRecovery(environment: KubeEnvironment): Promise<Rec
 
 function enteredMs({ view }: KubeEnvironment, cluster: string, state: string): number {
   const change = view.history.find(({ name, object }) => {
-    const stored =
-      name === objectNamesOf(cluster).formation ? readStoredState(Object(object['data'])) : undefined;
+    const stored = name === objectNamesOf(cluster).formation ? readStoredState(object.data ?? {}) : undefined;
     return stored !== undefined && !('invalid' in stored) && stored.restores?.active?.state === state;
   });
   if (change === undefined) {

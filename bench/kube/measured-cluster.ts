@@ -10,6 +10,7 @@ import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-versio
 import { CLAIM, SECRET, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
+import type { AnyObject } from '../../test/support/any-object.ts';
 import { plainEtcd } from './plain-etcd.ts';
 import type { Endpoint } from './prober-program.ts';
 
@@ -45,7 +46,7 @@ export type ClusterDeps = {
   readonly signal: AbortSignal;
 };
 
-const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
+const SERVICE: ResourceType<AnyObject> = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
 const CLIENT_PORT = 2379;
 /** Without a pause, the benchmark would compete with the operator for the API server. */
 const SERVICE_POLL_MS = 500;

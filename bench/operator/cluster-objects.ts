@@ -1,4 +1,6 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { dataIn } from '../../src/adapters/kube/kube-object.ts';
+import type { Secret } from '../../src/adapters/kube/kubernetes-models.ts';
 import { objectNamesOf } from '../../src/resources/object-names.ts';
 import { timestampOf } from '../../src/runtime/timestamp.ts';
 import { type RealApiClient, valueAt } from '../../test/support/real-api-server-client.ts';
@@ -108,8 +110,8 @@ export async function secureContextOf(client: RealApiClient, serverName: string)
   const [, service = '', namespace] = serverName.split('.');
   const { agentSecret } = objectNamesOf(service.replace(/-peer$/, ''));
   const { body } = await client.send('GET', `/api/v1/namespaces/${namespace}/secrets/${agentSecret}`);
-  const read = (name: string): Buffer => Buffer.from(Object(valueAt(body, 'data'))[name], 'base64');
-  return createSecureContext({ cert: read('tls.crt'), key: read('tls.key') });
+  const files = dataIn(body as Secret);
+  return createSecureContext({ cert: files.get('tls.crt'), key: files.get('tls.key') });
 }
 
 /** Applies `change` as a merge patch, and returns the new generation. */

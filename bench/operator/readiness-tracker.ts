@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createReflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader } from '../../src/adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import type { AnyLiveObject } from '../../test/support/any-object.ts';
 import { valueAt } from '../../test/support/real-api-server-client.ts';
 
 /** Watches which clusters are ready: their status is for the current generation, Ready, and not Progressing. */
@@ -62,7 +62,7 @@ export function createReadinessTracker(reader: ObjectReader): ReadinessTracker {
   };
 }
 
-function rowOf(object: LiveObject): Row {
+function rowOf(object: AnyLiveObject): Row {
   const { generation = 0 } = object.metadata;
   const conditions = valueAt(object, 'status.conditions');
   const statusOf = (type: string): unknown =>

@@ -95,7 +95,7 @@ function rowsOf(path: string, row: Node): Entry[] {
     isClosed: otherKeys === 'refuse',
     // The empty string selects the default.
     enum: Array.isArray(choices) ? ['', ...choices] : undefined,
-    pattern: Object(format)[0],
+    pattern: Array.isArray(format) ? format[0] : undefined,
     onlyKeys: keys ?? ANY,
   };
   return [[path, facts], ...Object.entries(rows).flatMap(([name, each]) => rowsOf(`${path}.${name}`, each))];

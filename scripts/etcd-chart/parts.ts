@@ -1,5 +1,6 @@
 /** Builds the parts of the etcd chart with the operator's own builders. The templates add the user's values to them. */
 
+import type { JobSpec } from '../../src/adapters/kube/kubernetes-models.ts';
 import { REPOSITORY_DEFAULT } from '../../src/api/validation/image-rules.ts';
 import { chartNamesOf, tlsModeOf } from '../../src/chart/config.ts';
 import { storeSecretsOf } from '../../src/chart/take-backup.ts';
@@ -14,7 +15,7 @@ import {
   SECRETS_PATH,
   secretPathOf,
 } from '../../src/resources/backup/credential-mount-paths.ts';
-import type { JobPod, JobSpec } from '../../src/resources/backup/job-pod.ts';
+import type { JobPod } from '../../src/resources/backup/job-pod.ts';
 import { jobSpecOf } from '../../src/resources/backup/job-pod.ts';
 import { API_VOLUME, tlsVolumes, workVolume } from '../../src/resources/backup/job-volumes.ts';
 import type { StoreConfig } from '../../src/resources/backup/store-config.ts';
@@ -23,7 +24,7 @@ import { claimTemplateOf } from '../../src/resources/claim-template.ts';
 import { BACKUP_RESOURCES, RESTORE_RESOURCES } from '../../src/resources/container-resources.ts';
 import { etcdProbesOf, OLDER_PROBE_PATCHES } from '../../src/resources/etcd-probes.ts';
 import { claimNameOf, everyPodNameOf } from '../../src/resources/object-names.ts';
-import type { PodTemplate } from '../../src/resources/pod-template.ts';
+import type { MemberPodTemplate } from '../../src/resources/pod-template.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../../src/resources/restore/restore-job-config.ts';
@@ -104,7 +105,7 @@ function jwtParts(): object {
 }
 
 /** The digests restart the members during a CA rotation, which the chart does not do. */
-function withoutTrustDigests({ metadata, spec }: PodTemplate): PodTemplate {
+function withoutTrustDigests({ metadata, spec }: MemberPodTemplate): MemberPodTemplate {
   const initContainers = spec.initContainers.map(({ env = [], ...agent }) => ({
     ...agent,
     env: env.filter(({ name }) => !name.endsWith('_TRUST')),

@@ -1,13 +1,6 @@
 /** Represents permissions and API calls in the terms of Kubernetes RBAC. */
 
-/** A rule of a Role or ClusterRole (rbac.authorization.k8s.io/v1). quorate's rules have no wildcards. */
-export type PolicyRule = {
-  readonly apiGroups: readonly string[];
-  readonly resources: readonly string[];
-  /** If absent, the rule applies to all objects. */
-  readonly resourceNames?: readonly string[] | undefined;
-  readonly verbs: readonly string[];
-};
+import type { PolicyRule } from '../../src/adapters/kube/kubernetes-models.ts';
 
 /** One verb on one resource. */
 export type Permission = {
@@ -28,7 +21,7 @@ export type Call = Omit<Permission, 'names'> & {
 
 /** Expands `rules` into one permission for each verb and resource. */
 export function permissionsOf(rules: readonly PolicyRule[]): readonly Permission[] {
-  return rules.flatMap(({ apiGroups, resources, verbs, resourceNames: names }) =>
+  return rules.flatMap(({ apiGroups = [], resources = [], verbs, resourceNames: names }) =>
     apiGroups.flatMap((group) =>
       resources.flatMap((resource) => verbs.map((verb) => ({ group, resource, verb, names }))),
     ),

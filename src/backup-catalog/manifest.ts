@@ -7,6 +7,7 @@
 
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
+import { valueAt } from '../api/validation/value-at-field-path.ts';
 import { etcdIdSchema } from '../model/etcd-id-schema.ts';
 import { parseEtcdVersion } from '../model/etcd-version.ts';
 import { parseJson } from '../runtime/parse-json.ts';
@@ -107,7 +108,10 @@ export function parseManifest(text: string): BackupManifest | UnusableManifest {
     return { why: 'no-manifest', invalid: 'it is not valid JSON' };
   }
   // Other tools also put JSON files with a checksum or a format next to their snapshots.
-  if (Object.keys(manifestSchema.entries).filter((key) => key in Object(json)).length < OWN_FIELDS_MIN) {
+  if (
+    Object.keys(manifestSchema.entries).filter((key) => valueAt(json, key) !== undefined).length <
+    OWN_FIELDS_MIN
+  ) {
     return { why: 'no-manifest', invalid: 'it lacks the fields of a manifest' };
   }
   const hashed = v.safeParse(hashedSchema, json);

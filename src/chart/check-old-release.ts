@@ -3,7 +3,8 @@
 import { posix } from 'node:path';
 import * as v from 'valibot';
 import type { PasswordVerdict } from '../adapters/etcd/auth-api.ts';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
+import { schemaFor } from '../adapters/kube/object-schema.ts';
 import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../model/etcd-version.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
 import { DATA_VOLUME } from '../resources/object-names.ts';
@@ -13,26 +14,28 @@ import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
 import { type ChartConfig, hasTls } from './config.ts';
 
 const mountSchema = v.object({ name: v.string(), mountPath: v.string() });
-const setSchema = v.object({
-  spec: v.object({
-    volumeClaimTemplates: v.optional(v.array(v.object({ metadata: v.object({ name: v.string() }) })), []),
-    template: v.object({
-      spec: v.object({
-        containers: v.array(
-          v.object({ name: v.string(), volumeMounts: v.optional(v.array(mountSchema), []) }),
-        ),
-        volumes: v.optional(v.array(v.object({ name: v.string(), emptyDir: v.optional(v.unknown()) })), []),
+const setSchema = schemaFor<StatefulSet>()(
+  v.object({
+    spec: v.object({
+      volumeClaimTemplates: v.optional(v.array(v.object({ metadata: v.object({ name: v.string() }) })), []),
+      template: v.object({
+        spec: v.object({
+          containers: v.array(
+            v.object({ name: v.string(), volumeMounts: v.optional(v.array(mountSchema), []) }),
+          ),
+          volumes: v.optional(v.array(v.object({ name: v.string(), emptyDir: v.optional(v.unknown()) })), []),
+        }),
       }),
     }),
   }),
-});
+);
 
 /** The smallest cluster that keeps its quorum while the only copy of a member's data is deleted. */
 const EPHEMERAL_SIZE_MIN = 3;
 const TLS_FLAGS = ['cert-file', 'auto-tls', 'peer-cert-file', 'peer-auto-tls'];
 
 /** Returns why the StatefulSet of another chart cannot be switched, or undefined if it can. */
-export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): string | undefined {
+export function checkOldStatefulSet(config: ChartConfig, set: LiveObject<StatefulSet>): string | undefined {
   const { name, size } = config;
   const etcd = etcdOf(set);
   if ((set.metadata.ownerReferences ?? []).length > 0) {
@@ -56,15 +59,15 @@ export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): strin
     : `The size must not change during the switch. Set replicaCount=${replicas}.`;
 }
 
-function etcdOf(set: LiveObject): ReturnType<typeof readForeignEtcdContainer> {
-  return readForeignEtcdContainer(Object(set['spec']).template.spec);
+function etcdOf(set: LiveObject<StatefulSet>): ReturnType<typeof readForeignEtcdContainer> {
+  return readForeignEtcdContainer(set.spec?.template.spec);
 }
 
 function useMigration({ name, namespace }: ChartConfig): string {
   return `Migrate it to an EtcdCluster, starting with \`kubectl etcd migrate my-etcd --namespace ${namespace} --plan --from statefulset/${name}\`, or restore a snapshot into a new release.`;
 }
 
-function checkOldVolumes(config: ChartConfig, set: LiveObject): string | undefined {
+function checkOldVolumes(config: ChartConfig, set: LiveObject<StatefulSet>): string | undefined {
   const { volumeClaimTemplates, template } = v.parse(setSchema, set).spec;
   const hasClaims = volumeClaimTemplates.some(({ metadata }) => metadata.name === DATA_VOLUME);
   const hasEmptyDir = template.spec.volumes.some(({ name, emptyDir }) => name === DATA_VOLUME && emptyDir);
@@ -80,7 +83,7 @@ function checkOldVolumes(config: ChartConfig, set: LiveObject): string | undefin
 }
 
 /** The new members look for all data in the directory `data` of the volume `data`. */
-function checkOldDataDirectory(config: ChartConfig, set: LiveObject): string | undefined {
+function checkOldDataDirectory(config: ChartConfig, set: LiveObject<StatefulSet>): string | undefined {
   const { flagOf } = etcdOf(set);
   const { containers } = v.parse(setSchema, set).spec.template.spec;
   const mounts = containers.find(({ name }) => name === ETCD_CONTAINER)?.volumeMounts ?? [];
@@ -102,7 +105,7 @@ function checkOldDataDirectory(config: ChartConfig, set: LiveObject): string | u
 /** Old and new members serve together during the switch, so they must accept each other's JWTs. */
 function checkOldTokens(
   { name, security, signingKey, declinesJwt }: ChartConfig,
-  set: LiveObject,
+  set: LiveObject<StatefulSet>,
 ): string | undefined {
   const old = etcdOf(set);
   const { keyPath, signMethod } = parseJwtFlag(old.flagOf('auth-token')) ?? {};
@@ -140,7 +143,7 @@ export function checkOldVersions(config: ChartConfig, pods: readonly ObservedPod
 /** `verdict` is the response of an old member to the root password in the new values, or to any password if they have none. */
 export function checkOldAuthentication(
   { security }: ChartConfig,
-  set: LiveObject,
+  set: LiveObject<StatefulSet>,
   verdict: PasswordVerdict | 'disabled',
 ): string | undefined {
   const hasVariable = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].some(etcdOf(set).hasVariable);

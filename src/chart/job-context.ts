@@ -2,7 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { failureText, type Outcome, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import { dataIn, type KubeObject, type LiveObject } from '../adapters/kube/kube-object.ts';
+import { dataIn } from '../adapters/kube/kube-object.ts';
+import type { KubeObject, LiveObject, Secret } from '../adapters/kube/kubernetes-models.ts';
 import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { pairOf } from '../cluster/tls-secrets.ts';
@@ -60,18 +61,18 @@ export function openChartContext(environment: Environment, logger: Logger): Char
   };
 }
 
-function materialOf(secret: LiveObject | undefined): TlsMaterial | undefined {
+function materialOf(secret: LiveObject<Secret> | undefined): TlsMaterial | undefined {
   const pair = pairOf(secret);
   return secret && pair && { ...pair, ca: dataIn(secret).get(TLS_FILES.ca) ?? '' };
 }
 
 /** Returns undefined if the object does not exist. @throws Error if that is unknown */
-export async function readObject(
+export async function readObject<T extends KubeObject>(
   { api, config: { namespace } }: Pick<ChartContext, 'api' | 'config'>,
-  type: ResourceType,
+  type: ResourceType<T>,
   name: string,
   signal: AbortSignal,
-): Promise<LiveObject | undefined> {
+): Promise<LiveObject<T> | undefined> {
   return valueOrRetry(`${type.kind} ${name}`, await api.read(type, { namespace, name }, signal));
 }
 
@@ -126,7 +127,7 @@ export async function readOwnSecret(
   context: ChartContext,
   name: string,
   signal: AbortSignal,
-): Promise<LiveObject | undefined> {
+): Promise<LiveObject<Secret> | undefined> {
   const secret = await readObject(context, SECRET, name, signal);
   if (secret !== undefined && secret.metadata.labels?.[CLUSTER_LABEL] !== context.config.name) {
     throw new ChartError(
@@ -138,8 +139,8 @@ export async function readOwnSecret(
 
 export async function storeSecret(
   { api }: ChartContext,
-  before: LiveObject | undefined,
-  secret: KubeObject,
+  before: LiveObject<Secret> | undefined,
+  secret: Secret,
   signal: AbortSignal,
   mode: WriteMode = 'update',
 ): Promise<void> {
@@ -150,7 +151,7 @@ export async function storeSecret(
   }
   const labels = { ...before.metadata.labels, ...secret.metadata.labels };
   const annotations = { ...before.metadata.annotations, ...secret.metadata.annotations };
-  const after = { ...before, metadata: { ...before.metadata, labels, annotations }, data: secret['data'] };
+  const after = { ...before, metadata: { ...before.metadata, labels, annotations }, data: secret.data };
   if (mode === 'update' && !isDeepStrictEqual({ data: {}, ...before }, after)) {
     mustSucceed(what, await api.update(SECRET, after, signal));
   }

@@ -1,7 +1,7 @@
 /** Observes a release in the operator's terms, so that the operator's rules about health and quorum apply to it. */
 
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { ConfigMap, LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { parseAgentStatus } from '../model/agent-status.ts';
 import type { ConfigMapData } from '../model/formation-config-map.ts';
@@ -36,8 +36,8 @@ export type ReleaseFacts = ObservedCluster & {
 };
 
 export type ObservedRelease = ReleaseFacts & {
-  readonly liveSet: LiveObject | undefined;
-  readonly liveRecord: LiveObject | undefined;
+  readonly liveSet: LiveObject<StatefulSet> | undefined;
+  readonly liveRecord: LiveObject<ConfigMap> | undefined;
   /** The entries of the formation ConfigMap. */
   readonly data: ConfigMapData;
 };
@@ -59,7 +59,7 @@ export async function observeRelease(
     readObject(context, CONFIG_MAP, chartNamesOf(name).formation, signal),
     Promise.all(podNames.map((pod) => readObject(context, POD, pod, signal))),
   ]);
-  const data: ConfigMapData = Object(liveRecord?.['data']);
+  const data: ConfigMapData = liveRecord?.data ?? {};
   // The hook records a withdrawn restore even if the cluster has not been created yet.
   const isAbsent = data['record'] === undefined;
   const readsPvcs = pvcs === 'always' || isAbsent || context.config.restore !== null;

@@ -4,7 +4,7 @@
  */
 
 import * as v from 'valibot';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from '../cluster/members/last-known-member-list.ts';
 import { lastStatus } from '../cluster/members/member-health.ts';
@@ -41,7 +41,7 @@ type Observed = ObservedCluster & { readonly recorded: RecordedState | undefined
 
 type Served = Observed & {
   readonly annotation: ChartAnnotation | undefined;
-  readonly liveSet: LiveObject | undefined;
+  readonly liveSet: LiveObject<StatefulSet> | undefined;
 };
 
 export function recordedStateEntry(state: RecordedState): ConfigMapData {
@@ -68,7 +68,7 @@ export function servedStateOf(observed: Served, security: ChartSecurity): Record
   if (size === undefined || version === undefined) {
     return undefined;
   }
-  const policy = Object(observed.liveSet?.['spec']).persistentVolumeClaimRetentionPolicy;
+  const policy = observed.liveSet?.spec?.persistentVolumeClaimRetentionPolicy;
   return {
     ...(observed.annotation ?? observed.recorded),
     size,

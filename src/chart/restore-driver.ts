@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { parseQuantity } from '../api/quantity.ts';
+import { valueAt } from '../api/validation/value-at-field-path.ts';
 import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
 import { clusterFactsOf } from '../cluster/cluster-state-for-restore.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
@@ -267,7 +268,7 @@ function jobConfigOf(
   { maxLearners, address }: { readonly maxLearners: number; readonly address: string | undefined },
 ): RestoreJobConfig {
   const { name, namespace, backup, security, volumeSize } = config;
-  const quotaBytes = Object(config.options)['quotaBackendBytes'] ?? QUOTA_BYTES_DEFAULT;
+  const quotaBytes = Number(valueAt(config.options, 'quotaBackendBytes') ?? QUOTA_BYTES_DEFAULT);
   const target: RestoreTarget = {
     ...config,
     names: chartNamesOf(name),

@@ -5,7 +5,7 @@
 
 import { createPeerHttp } from '../adapters/etcd/peer-http.ts';
 import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { Job, LiveObject, StatefulSet, StatefulSetSpec } from '../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../adapters/kube/list-all-pages.ts';
 import type { Environment } from '../jobs/job-runtime/status-writer.ts';
 import { applyStateChange } from '../model/restore/config-map-state.ts';
@@ -206,7 +206,7 @@ function changeToMakeFirst(
   context: ChartContext,
   observed: ObservedRelease,
   objection: Objection | undefined,
-): { readonly message: string; readonly fields: object } | undefined {
+): { readonly message: string; readonly fields: Partial<StatefulSetSpec> } | undefined {
   if (objection?.kind !== 'refuse' && isRolloutToPause(context, observed)) {
     return {
       message: 'Pausing the rollout that this rollback reverts.',
@@ -224,7 +224,7 @@ function isRolloutToPause(context: ChartContext, observed: ObservedRelease): boo
   return (
     isRollback(context, observed) &&
     annotation?.templateDigest !== context.config.templateDigest &&
-    Object(liveSet?.['spec']).updateStrategy?.type !== PAUSED &&
+    liveSet?.spec?.updateStrategy?.type !== PAUSED &&
     pods.some(({ revision, deleting }) => revision !== statefulSet?.updateRevision && !deleting)
   );
 }
@@ -232,23 +232,21 @@ function isRolloutToPause(context: ChartContext, observed: ObservedRelease): boo
 /** Changes fields that Helm then sets again. After a conflict, the next observation decides again. */
 async function changeSpec(
   context: ChartContext,
-  set: LiveObject,
+  set: LiveObject<StatefulSet>,
   fields: object,
   signal: AbortSignal,
 ): Promise<void> {
-  const changed = await updateSet(context, { ...set, spec: { ...Object(set['spec']), ...fields } }, signal);
+  const changed = await updateSet(context, { ...set, spec: set.spec && { ...set.spec, ...fields } }, signal);
   await releaseFields(context, changed, signal);
 }
 
 /** Gives up the ownership of fields, which would make Helm's server-side apply fail. Returns false on a conflict. */
 async function releaseFields(
   context: ChartContext,
-  set: LiveObject | undefined,
+  set: LiveObject<StatefulSet> | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { managedFields: all = [] }: { managedFields?: readonly { manager: string }[] } = Object(
-    set?.metadata,
-  );
+  const all = set?.metadata.managedFields ?? [];
   const managedFields = all.filter(({ manager }) => manager !== FIELD_MANAGER);
   if (set === undefined || managedFields.length === all.length) {
     return true;
@@ -259,9 +257,9 @@ async function releaseFields(
 
 async function updateSet(
   { api }: ChartContext,
-  set: LiveObject,
+  set: LiveObject<StatefulSet>,
   signal: AbortSignal,
-): Promise<LiveObject | undefined> {
+): Promise<LiveObject<StatefulSet> | undefined> {
   return valueOrRetry(`StatefulSet ${set.metadata.name}`, await api.update(STATEFUL_SET, set, signal));
 }
 
@@ -316,7 +314,7 @@ async function retireEarlierRevisions(
 async function listSetupJobs(
   { api, config }: ChartContext,
   signal: AbortSignal,
-): Promise<readonly LiveObject[]> {
+): Promise<readonly LiveObject<Job>[]> {
   const pattern = new RegExp(`^${config.name}-setup-[0-9a-f]{6}$`);
   const query = {
     namespace: config.namespace,
@@ -331,9 +329,7 @@ async function listSetupJobs(
   return listed.value;
 }
 
-function isFinished(job: LiveObject): boolean {
-  const { conditions = [] }: { conditions?: readonly { type: string; status: string }[] } = Object(
-    job['status'],
-  );
+function isFinished(job: LiveObject<Job>): boolean {
+  const { conditions = [] } = job.status ?? {};
   return conditions.some(({ status, type }) => status === 'True' && type !== 'Suspended');
 }

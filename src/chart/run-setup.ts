@@ -9,7 +9,7 @@ import type { AuthApi } from '../adapters/etcd/auth-api.ts';
 import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import { createSourceClients } from '../adapters/etcd/etcd3-source-clients.ts';
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../adapters/kube/kubernetes-models.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { AuthCache } from '../cluster/auth/auth-cache.ts';
 import { syncAuth } from '../cluster/auth/sync-auth.ts';
@@ -311,7 +311,7 @@ async function disableAuthentication(
   return undefined;
 }
 
-function readConnection(context: ChartContext, signal: AbortSignal): Promise<LiveObject | undefined> {
+function readConnection(context: ChartContext, signal: AbortSignal): Promise<LiveObject<Secret> | undefined> {
   return readObject(context, SECRET, chartNamesOf(context.config.name).connectionSecret, signal);
 }
 

@@ -10,7 +10,7 @@ import { isAuthDisabled } from '../adapters/etcd/classify-error.ts';
 import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import { createEtcd3Clients } from '../adapters/etcd/etcd3-clients.ts';
 import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
@@ -48,7 +48,7 @@ type OldCluster = {
 export async function switchFromOldChart(
   context: ChartContext,
   observed: ObservedRelease,
-  liveSet: LiveObject,
+  liveSet: LiveObject<StatefulSet>,
   signal: AbortSignal,
 ): Promise<Objection | undefined> {
   const { config } = context;
@@ -89,7 +89,7 @@ function refusalOf(message: string | undefined): Objection | undefined {
 /** A new member needs the password to join the old members. The Secret of the old chart does not always have it. */
 async function checkPassword(
   context: ChartContext,
-  set: LiveObject,
+  set: LiveObject<StatefulSet>,
   { pods }: OldCluster,
   signal: AbortSignal,
 ): Promise<Objection | undefined> {

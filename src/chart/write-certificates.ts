@@ -1,7 +1,8 @@
 /** Issues the certificates of a release, and checks a server certificate that the user provides. */
 
 import { X509Certificate } from 'node:crypto';
-import { dataIn, type LiveObject } from '../adapters/kube/kube-object.ts';
+import { dataIn } from '../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../adapters/kube/kubernetes-models.ts';
 import type { KeyPair } from '../adapters/pki/certificate-types.ts';
 import { lazyIssuer } from '../adapters/pki/lazy-issuer.ts';
 import { isCompleteChainOf, readCertificate } from '../adapters/pki/read-certificate.ts';
@@ -125,7 +126,7 @@ export async function findCertificateToRefuse(
 async function checkProvidedCertificate(
   context: ChartContext,
   signal: AbortSignal,
-): Promise<{ readonly secret?: LiveObject; readonly ca?: string; readonly why?: string }> {
+): Promise<{ readonly secret?: LiveObject<Secret>; readonly ca?: string; readonly why?: string }> {
   const { name, size, security, tlsSecret } = context.config;
   if (security !== 'tls-secret') {
     return {};

@@ -129,7 +129,7 @@ async function ensurePasswordSecret(
   const first = isUnformed(release) ? fromValues?.password : undefined;
   // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
   const secret = opaqueSecret(keptMetadataOf(config, name), { [key]: fromValues ? first : newPassword() });
-  const [kept, added] = [Object(before?.['data']), Object(secret['data'])];
+  const [kept, added] = [before?.data ?? {}, secret.data ?? {}];
   const data = first === undefined ? { ...added, ...kept } : { ...kept, ...added };
   await storeSecret(context, before, { ...secret, data }, signal);
 }
@@ -172,11 +172,11 @@ export async function writeSigningKey(
   if (signingKey?.isProvided === false) {
     const { name, key, signMethod } = signingKey;
     const before = await readObject(context, SECRET, name, signal);
-    const kept = Object(before?.['data']);
+    const kept = before?.data ?? {};
     // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
     const metadata = keptMetadataOf(context.config, name);
     const secret = opaqueSecret(metadata, key in kept ? {} : { [key]: newSigningKey(signMethod) });
-    await storeSecret(context, before, { ...secret, data: { ...kept, ...Object(secret['data']) } }, signal);
+    await storeSecret(context, before, { ...secret, data: { ...kept, ...secret.data } }, signal);
   }
   return findSigningKeyProblem(context, signal);
 }
@@ -191,6 +191,6 @@ export async function findSigningKeyProblem(
     return undefined;
   }
   const secret = await readObject(context, SECRET, signingKey.name, signal);
-  const isStored = signingKey.key in Object(secret?.['data']);
+  const isStored = signingKey.key in (secret?.data ?? {});
   return signingKey.isProvided || isStored ? signingKeyProblem(secret, signingKey)?.message : undefined;
 }

@@ -1,14 +1,14 @@
 /** Parses and builds Secrets that hold a certificate and its key. */
 
-import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
 import { dataIn } from '../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../adapters/kube/kubernetes-models.ts';
 import type { KeyPair } from '../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf } from '../adapters/pki/read-certificate.ts';
 import type { AppliedMetadata } from '../resources/applied-object-types.ts';
 import { opaqueSecret } from '../resources/connection-secret.ts';
 
 /** Builds a Secret of type kubernetes.io/tls with a certificate, its key and its trusted CAs. */
-export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: string): KubeObject {
+export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: string): Secret {
   return secretOf(metadata, 'kubernetes.io/tls', {
     'tls.crt': leaf.certificate,
     'tls.key': leaf.key,
@@ -17,7 +17,7 @@ export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: stri
 }
 
 /** Returns the certificate and its key, or undefined if either is missing or they do not match. */
-export function pairOf(secret: LiveObject | undefined): KeyPair | undefined {
+export function pairOf(secret: LiveObject<Secret> | undefined): KeyPair | undefined {
   const pair = secret === undefined ? undefined : pairIn(dataIn(secret), 'tls');
   return pair !== undefined && isKeyOf(pair.certificate, pair.key) ? pair : undefined;
 }
@@ -31,6 +31,6 @@ export function secretOf(
   metadata: AppliedMetadata,
   type: string,
   texts: Readonly<Record<string, string>>,
-): KubeObject {
+): Secret {
   return { ...opaqueSecret(metadata, texts), type };
 }

@@ -3,7 +3,7 @@
 import type { AccessReviewRequest } from '../adapters/kube/access-review.ts';
 import { checkAccess } from '../adapters/kube/access-review.ts';
 import { type Failure, failureText, type Outcome } from '../adapters/kube/api-call-outcome.ts';
-import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
+import type { KubeObject, LiveObject, PartialObject } from '../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../adapters/kube/list-all-pages.ts';
 import type { ObjectName, ObjectReader, ObjectScope } from '../adapters/kube/object-client-interface.ts';
 import { readPodLog } from '../adapters/kube/pod-log.ts';
@@ -31,23 +31,26 @@ export function checkedApi(context: CommandContext) {
   };
   return {
     /** Returns undefined if the object does not exist. */
-    find: async (type: ResourceType, place: ObjectName): Promise<LiveObject | undefined> => {
+    find: async <T extends KubeObject>(
+      type: ResourceType<T>,
+      place: ObjectName,
+    ): Promise<LiveObject<T> | undefined> => {
       const outcome = await context.api.read(type, place, signal);
       return outcome.kind === 'not-found' ? undefined : resultOf('get', type, Promise.resolve(outcome));
     },
-    list: (type: ResourceType, scope: ObjectScope) =>
+    list: <T extends KubeObject>(type: ResourceType<T>, scope: ObjectScope) =>
       resultOf('list', type, listAll(context.api, type, scope, signal)),
-    create: (type: ResourceType, object: KubeObject) =>
+    create: <T extends KubeObject>(type: ResourceType<T>, object: NoInfer<T>) =>
       resultOf(
         'create',
         type,
         context.api.create(type, { apiVersion: type.apiVersion, kind: type.kind, ...object }, signal),
       ),
-    dryRunCreate: (type: ResourceType, object: KubeObject) =>
+    dryRunCreate: <T extends KubeObject>(type: ResourceType<T>, object: NoInfer<T>) =>
       resultOf('create', type, context.api.dryRunCreate(type, object, signal)),
-    update: (type: ResourceType, object: KubeObject) =>
+    update: <T extends KubeObject>(type: ResourceType<T>, object: NoInfer<T>) =>
       resultOf('update', type, context.api.update(type, object, signal)),
-    apply: (type: ResourceType, object: KubeObject) =>
+    apply: <T extends KubeObject>(type: ResourceType<T>, object: NoInfer<PartialObject<T>>) =>
       resultOf('patch', type, context.api.apply(type, object, signal)),
     remove: (type: ResourceType, { metadata: { namespace, name, uid } }: LiveObject) =>
       resultOf('delete', type, context.api.remove(type, { namespace, name }, { uid }, signal)),
@@ -136,22 +139,22 @@ const PAGE_OBJECTS = 500;
 const EVENTS_MAX = 10_000;
 
 /** Returns all objects in scope, or the first failure. */
-export function listAll(
+export function listAll<T extends KubeObject>(
   api: Pick<ObjectReader, 'list'>,
-  type: ResourceType,
+  type: ResourceType<T>,
   scope: ObjectScope,
   signal: AbortSignal,
-): Promise<Outcome<readonly LiveObject[]>> {
+): Promise<Outcome<readonly LiveObject<T>[]>> {
   const enough = type.kind === 'Event' ? { enoughMatches: EVENTS_MAX } : {};
   return listAllPages(api, type, { ...scope, limit: PAGE_OBJECTS, ...enough }, signal);
 }
 
 /** Returns undefined if the objects cannot be listed, for example because the user lacks the permission. */
-export async function tryList(
+export async function tryList<T extends KubeObject>(
   { api, signal }: CommandContext,
-  type: ResourceType,
+  type: ResourceType<T>,
   scope: ObjectScope,
-): Promise<readonly LiveObject[] | undefined> {
+): Promise<readonly LiveObject<T>[] | undefined> {
   const listed = await listAll(api, type, scope, signal);
   return listed.kind === 'done' ? listed.value : undefined;
 }

@@ -1,4 +1,4 @@
-import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
+import type { Container, EnvVar, Probe } from '../adapters/kube/kubernetes-models.ts';
 import { formatEtcdVersion } from '../model/etcd-version.ts';
 import { API_ACCESS_PATH, GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import {
@@ -7,10 +7,10 @@ import {
   type ConfiguredResources,
   PIPE_RESOURCES,
 } from './container-resources.ts';
-import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './container-spec-types.ts';
 import { fromEtcdLimit } from './etcd-container.ts';
 import { DATA_VOLUME } from './object-names.ts';
 import type { ResourceSettings } from './operator-wide-settings.ts';
+import { CONTAINER_SECURITY } from './pod-security.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
 import { tlsEnvironmentOf, tlsMountsOf } from './pod-tls-volumes.ts';
 import { API_ACCESS_VOLUME, agentVolumeBytes, GATE_VOLUME } from './pod-volumes.ts';
@@ -77,10 +77,7 @@ export function configuredAgentResources({
   return { own: agent?.resources, etcd: resources };
 }
 
-function agent(
-  resolved: ResolvedSpec,
-  lifecycle: { readonly postStart?: Handler; readonly preStop?: Handler },
-): Container {
+function agent(resolved: ResolvedSpec, lifecycle: Container['lifecycle']): Container {
   const { image, pullPolicy, command } = resolved.settings.agent;
   return {
     name: AGENT_CONTAINER,
@@ -110,7 +107,7 @@ function agent(
 }
 
 /** Returns the environment that configures the agent. It is the same for every Pod and every cluster size. */
-export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVariable[] {
+export function agentEnvironment(resolved: ResolvedSpec): readonly EnvVar[] {
   const { names, ownerUid, settings, spec, version } = resolved;
   const volumeBytes = agentVolumeBytes(spec, resolved.volumeBytes);
   return [
@@ -149,10 +146,10 @@ export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVa
   ];
 }
 
-function value(name: string, text: string | number): EnvironmentVariable {
+function value(name: string, text: string | number): EnvVar {
   return { name, value: String(text) };
 }
 
-function fromPod(name: string, fieldPath: string): EnvironmentVariable {
+function fromPod(name: string, fieldPath: string): EnvVar {
   return { name, valueFrom: { fieldRef: { fieldPath } } };
 }

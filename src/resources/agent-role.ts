@@ -3,6 +3,7 @@
  * uses the same ServiceAccount, and can also evict member Pods.
  */
 
+import type { PolicyRule, Role, RoleBinding, ServiceAccount } from '../adapters/kube/kubernetes-models.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
 import { objectMetadata } from './object-metadata.ts';
@@ -10,28 +11,8 @@ import { everyPodNameOf } from './object-names.ts';
 import { podTemplate } from './pod-template.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
-type PolicyRule = {
-  readonly apiGroups: readonly string[];
-  readonly resources: readonly string[];
-  readonly resourceNames: readonly string[];
-  readonly verbs: readonly string[];
-};
-
-type Role = AppliedObject & {
-  readonly apiVersion: 'rbac.authorization.k8s.io/v1';
-  readonly kind: 'Role';
-  readonly rules: readonly PolicyRule[];
-};
-
-type RoleBinding = AppliedObject & {
-  readonly apiVersion: 'rbac.authorization.k8s.io/v1';
-  readonly kind: 'RoleBinding';
-  readonly roleRef: { readonly apiGroup: string; readonly kind: 'Role'; readonly name: string };
-  readonly subjects: readonly { readonly kind: 'ServiceAccount'; readonly name: string }[];
-};
-
 /** Builds the agent Role. It lists every possible Pod name, so that scaling never changes the permissions. */
-export function agentRole(resolved: ResolvedSpec): Role {
+export function agentRole(resolved: ResolvedSpec): AppliedObject<Role> {
   const { names } = resolved;
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -73,7 +54,7 @@ function evictionRule(cluster: string): PolicyRule {
  * Binds the Role to the agents. If the user sets another ServiceAccount, the default ServiceAccount stays bound for the
  * Pods that have not been replaced yet. A subject without a namespace is in the namespace of the binding.
  */
-export function agentRoleBinding(resolved: ResolvedSpec): RoleBinding {
+export function agentRoleBinding(resolved: ResolvedSpec): AppliedObject<RoleBinding> {
   const { agent } = resolved.names;
   const accounts = new Set([agent, podTemplate(resolved).spec.serviceAccountName]);
   return {
@@ -85,14 +66,8 @@ export function agentRoleBinding(resolved: ResolvedSpec): RoleBinding {
   };
 }
 
-type ServiceAccount = AppliedObject & {
-  readonly apiVersion: 'v1';
-  readonly kind: 'ServiceAccount';
-  readonly automountServiceAccountToken: false;
-};
-
 /** Builds the ServiceAccount of the agents. Only the agent container mounts its token. */
-export function serviceAccount(resolved: ResolvedSpec): ServiceAccount {
+export function serviceAccount(resolved: ResolvedSpec): AppliedObject<ServiceAccount> {
   return {
     apiVersion: 'v1',
     kind: 'ServiceAccount',

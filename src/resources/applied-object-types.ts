@@ -1,27 +1,13 @@
-/** A meta/v1 OwnerReference. The garbage collector deletes an object after its owner is deleted. */
-export type OwnerReference = {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly name: string;
-  readonly uid: string;
-  readonly controller: boolean;
-  readonly blockOwnerDeletion: boolean;
-};
+import type { KubeMetadata, KubeObject } from '../adapters/kube/kubernetes-models.ts';
 
 /**
  * The metadata that the operator applies. An object without a namespace is created in the namespace it is applied to.
  */
-export type AppliedMetadata = {
-  readonly name: string;
-  readonly namespace?: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations?: Readonly<Record<string, string>>;
-  readonly ownerReferences?: readonly OwnerReference[];
-};
+export type AppliedMetadata = KubeMetadata & { readonly labels: Readonly<Record<string, string>> };
 
 /** An object for server-side apply, with exactly the fields that the operator owns. */
-export type AppliedObject = {
+export type AppliedObject<T extends KubeObject = KubeObject> = T & {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: AppliedMetadata;
-};
+} & { readonly [K in keyof T & ('spec' | 'data' | 'rules' | 'subjects')]: NonNullable<T[K]> };

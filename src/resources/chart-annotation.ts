@@ -4,7 +4,7 @@
  */
 
 import * as v from 'valibot';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../adapters/kube/kubernetes-models.ts';
 import { PORTS } from './ports.ts';
 
 const CHART_ANNOTATION = 'etcd.etcd.io/chart';

@@ -1,27 +1,11 @@
-import type { Annotations, Labels } from '../api/types/kubernetes.ts';
-import type { VolumeClaimSpec } from '../api/types/storage-spec.ts';
+import type { PersistentVolumeClaim } from '../adapters/kube/kubernetes-models.ts';
+import type { Annotations } from '../api/types/kubernetes.ts';
 import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { stringifyQuantities } from './container-resources.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { DATA_VOLUME } from './object-names.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-
-/** The template of a member's PersistentVolumeClaim. */
-export type ClaimTemplate = {
-  readonly apiVersion: 'v1';
-  readonly kind: 'PersistentVolumeClaim';
-  readonly metadata: {
-    readonly name: string;
-    readonly labels: Labels;
-    readonly annotations: Annotations;
-  };
-  readonly spec: Omit<VolumeClaimSpec, 'resources'> & {
-    readonly resources: {
-      readonly requests: Readonly<Record<string, string>>;
-      readonly limits?: Readonly<Record<string, string>>;
-    };
-  };
-};
 
 /**
  * A retained PVC has no owner, and has the label that Argo CD before 3.0 uses to track the resources of an Application.
@@ -36,7 +20,10 @@ export const ARGO_CD_NO_PRUNE_ANNOTATIONS: Annotations = {
  * Builds the PVC template, or returns undefined for Ephemeral storage. The PVC templates of a StatefulSet are
  * immutable, so the template has no label that depends on the operator release or the etcd version.
  */
-export function claimTemplateOf({ names, spec: { storage } }: ResolvedSpec): ClaimTemplate | undefined {
+export function claimTemplateOf({
+  names,
+  spec: { storage },
+}: ResolvedSpec): AppliedObject<PersistentVolumeClaim> | undefined {
   if (storage?.medium === 'Ephemeral') {
     return undefined;
   }
@@ -57,7 +44,7 @@ export function claimTemplateOf({ names, spec: { storage } }: ResolvedSpec): Cla
       ...others,
       ...(storageClassName === undefined ? {} : { storageClassName }),
       resources: {
-        ...(resources?.limits === undefined ? {} : { limits: stringifyQuantities(resources.limits) }),
+        limits: resources?.limits && stringifyQuantities(resources.limits),
         requests: stringifyQuantities({ ...resources?.requests, storage: volumeSizeOf(storage) }),
       },
     },

@@ -1,14 +1,9 @@
+import type { ConfigMap } from '../adapters/kube/kubernetes-models.ts';
 import { type FormationRecord, formatFormationRecord } from '../model/cluster-formation-record.ts';
 import { type EtcdVersion, maxLearnersOf } from '../model/etcd-version.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { objectMetadata } from './object-metadata.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-
-type ConfigMap = AppliedObject & {
-  readonly apiVersion: 'v1';
-  readonly kind: 'ConfigMap';
-  readonly data: Readonly<Record<string, string>>;
-};
 
 /** The key of the etcd options in the ConfigMap `NAME-config`. */
 const OPTIONS_KEY = 'etcd-options.json';
@@ -20,7 +15,7 @@ const RECORD_KEY = 'record';
  * Builds the ConfigMap that shows the desired etcd options to users and tools. Each Pod uses the options that it was
  * created with. It never has the second owner of a migration, so that it shows how the cluster was deleted.
  */
-export function optionsConfigMap(resolved: ResolvedSpec): ConfigMap {
+export function optionsConfigMap(resolved: ResolvedSpec): AppliedObject<ConfigMap> {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -37,7 +32,7 @@ export function formationConfigMap(
   resolved: ResolvedSpec,
   record: FormationRecord,
   entries: Readonly<Record<string, string>> = {},
-): ConfigMap {
+): AppliedObject<ConfigMap> {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -50,7 +45,7 @@ export function formationConfigMap(
  * Builds the second owner of a migrating cluster's objects. The garbage collector keeps an object while one owner
  * remains, so a foreground deletion of the EtcdCluster cannot stop members that still vote in the source.
  */
-export function migrationOwnerConfigMap(resolved: ResolvedSpec): ConfigMap {
+export function migrationOwnerConfigMap(resolved: ResolvedSpec): AppliedObject<ConfigMap> {
   const { ownerReferences: _, ...metadata } = objectMetadata(resolved, resolved.names.migrationOwner);
   const purpose = `Keeps the members of ${resolved.names.cluster} running until the migration has ended. The operator deletes this ConfigMap.`;
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { purpose } };

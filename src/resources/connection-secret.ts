@@ -1,6 +1,6 @@
 /** Builds the Secrets from which applications read how to connect. */
 
-import type { KubeObject } from '../adapters/kube/kube-object.ts';
+import type { Secret } from '../adapters/kube/kubernetes-models.ts';
 import { connectionKeysOf } from '../api/connection-secret-keys.ts';
 import type { ConnectionSecretKeys } from '../api/types/connection-secret-spec.ts';
 import type { Scheme } from '../model/member-names-and-urls.ts';
@@ -30,7 +30,7 @@ export function connectionSecret(
   metadata: AppliedMetadata,
   connection: Connection,
   keys: ConnectionSecretKeys | undefined,
-): KubeObject {
+): Secret {
   const { names, namespace, clusterDomain, size, scheme, username, password, tlsFiles } = connection;
   const { ports = { client: PORTS.client, service: PORTS.client } } = connection;
   const service = `${serviceHostOf(names.clientService, namespace, clusterDomain)}:${ports.service}`;
@@ -55,7 +55,7 @@ export function connectionSecret(
 export function opaqueSecret(
   metadata: AppliedMetadata,
   entries: Readonly<Record<string, string | undefined>>,
-): KubeObject {
+): Secret {
   const data = Object.entries(entries).flatMap(([key, text]) =>
     text === undefined ? [] : [[key, Buffer.from(text).toString('base64')]],
   );

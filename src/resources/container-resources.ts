@@ -1,7 +1,7 @@
+import type { ContainerResources } from '../adapters/kube/kubernetes-models.ts';
 import type { Quantity, ResourceRequirements } from '../api/types/kubernetes.ts';
-import type { Resources } from './container-spec-types.ts';
 
-const ETCD_DEFAULT: Resources = {
+const ETCD_DEFAULT: ContainerResources = {
   requests: { cpu: '100m', memory: '128Mi' },
   limits: { cpu: '1000m', memory: '1Gi' },
 };
@@ -10,31 +10,31 @@ const ETCD_DEFAULT: Resources = {
  * In steady state, an agent uses less than 80 MB, of which 52 MB are pages of the Node.js binary that the
  * agents on a node share. At startup, or if garbage collection is late, the agent uses up to twice that amount.
  */
-export const AGENT_RESOURCES: Resources = {
+export const AGENT_RESOURCES: ContainerResources = {
   requests: { cpu: '20m', memory: '96Mi' },
   limits: { memory: '192Mi' },
 };
 
 /** Streaming a snapshot of any size to a store uses about the requested amount. */
-export const BACKUP_RESOURCES: Resources = {
+export const BACKUP_RESOURCES: ContainerResources = {
   requests: { cpu: '50m', memory: '128Mi' },
   limits: { memory: '256Mi' },
 };
 
 /** etcdutl memory-maps the entire database. Those pages count toward the limit, but can be reclaimed. */
-export const RESTORE_RESOURCES: Resources = {
+export const RESTORE_RESOURCES: ContainerResources = {
   requests: { cpu: '100m', memory: '256Mi' },
   limits: { memory: '1Gi' },
 };
 
 /** For the etcd container that only provides binaries. Its etcd blocks on reading the configuration file. */
-export const ETCD_BINARIES_RESOURCES: Resources = {
+export const ETCD_BINARIES_RESOURCES: ContainerResources = {
   requests: { cpu: '10m', memory: '32Mi' },
   limits: { memory: '128Mi' },
 };
 
 /** For a shell that creates one pipe and exits. */
-export const PIPE_RESOURCES: Resources = {
+export const PIPE_RESOURCES: ContainerResources = {
   requests: { cpu: '10m', memory: '16Mi' },
   limits: { memory: '32Mi' },
 };
@@ -57,7 +57,7 @@ export type ConfiguredResources = {
  * GOMAXPROCS is not set. The current patch releases of 3.5, 3.6 and 3.7 are built with Go 1.26, which respects CPU
  * limits automatically.
  */
-export function etcdResourcesOf(configured: ResourceRequirements | undefined): Resources {
+export function etcdResourcesOf(configured: ResourceRequirements | undefined): ContainerResources {
   return resourcesIn(configured) ?? ETCD_DEFAULT;
 }
 
@@ -66,13 +66,16 @@ export function etcdResourcesOf(configured: ResourceRequirements | undefined): R
  * include a CPU limit, which only slows the container down, only if etcd has one. The user might have set that limit
  * because of a ResourceQuota on limits, which makes Kubernetes reject a Pod if any container has no limit.
  */
-export function auxiliaryResources(defaults: Resources, { own, etcd }: ConfiguredResources): Resources {
+export function auxiliaryResources(
+  defaults: ContainerResources,
+  { own, etcd }: ConfiguredResources,
+): ContainerResources {
   const limited = { ...defaults, limits: { cpu: CPU_LIMIT, ...defaults.limits } };
   return resourcesIn(own) ?? (etcd?.limits?.['cpu'] === undefined ? defaults : limited);
 }
 
 /** Returns the configured resources, or undefined if there are none. Helm charts render an unset value as `{}`. */
-function resourcesIn(configured: ResourceRequirements | undefined): Resources | undefined {
+function resourcesIn(configured: ResourceRequirements | undefined): ContainerResources | undefined {
   const { requests, limits } = configured ?? {};
   return requests === undefined && limits === undefined
     ? undefined

@@ -1,26 +1,16 @@
-import type { Labels } from '../api/types/kubernetes.ts';
+import type { PodDisruptionBudget } from '../adapters/kube/kubernetes-models.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { SUPPORTED_SINCE_MINOR } from './operator-wide-settings.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
-type PodDisruptionBudget = AppliedObject & {
-  readonly apiVersion: 'policy/v1';
-  readonly kind: 'PodDisruptionBudget';
-  readonly spec: {
-    readonly maxUnavailable: 1;
-    readonly unhealthyPodEvictionPolicy?: 'AlwaysAllow';
-    readonly selector: { readonly matchLabels: Labels };
-  };
-};
-
 /**
  * Builds the PodDisruptionBudget. One member may be unavailable at a time, regardless of the cluster size, so scaling
  * does not change the budget. An unready member can always be evicted, because protecting it would block a node drain
  * indefinitely with no benefit.
  */
-export function disruptionBudget(resolved: ResolvedSpec): PodDisruptionBudget {
+export function disruptionBudget(resolved: ResolvedSpec): AppliedObject<PodDisruptionBudget> {
   const { names, settings } = resolved;
   const supportsEvictionPolicy = settings.kubernetesMinor >= SUPPORTED_SINCE_MINOR.unhealthyPodEviction;
   return {
@@ -29,7 +19,7 @@ export function disruptionBudget(resolved: ResolvedSpec): PodDisruptionBudget {
     metadata: objectMetadata(resolved, names.cluster),
     spec: {
       maxUnavailable: 1,
-      ...(supportsEvictionPolicy ? { unhealthyPodEvictionPolicy: 'AlwaysAllow' } : {}),
+      unhealthyPodEvictionPolicy: supportsEvictionPolicy ? 'AlwaysAllow' : undefined,
       selector: { matchLabels: selectorLabelsOf(names.cluster) },
     },
   };

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
-import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
+import type { Container, EnvVar } from '../adapters/kube/kubernetes-models.ts';
 import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import { etcdResourcesOf } from './container-resources.ts';
-import { CONTAINER_SECURITY, type Container } from './container-spec-types.ts';
 import { etcdProbesOf } from './etcd-probes.ts';
 import { DATA_VOLUME } from './object-names.ts';
+import { CONTAINER_SECURITY } from './pod-security.ts';
 import { tlsMountsOf } from './pod-tls-volumes.ts';
 import { GATE_VOLUME } from './pod-volumes.ts';
 import { PORTS } from './ports.ts';
@@ -15,11 +15,7 @@ import { signingKeyPartsOf } from './token-signing-key.ts';
 export const ETCD_CONTAINER = 'etcd';
 
 /** The kubelet supplies the limit that applies after admission, or the node's allocatable amount if there is none. */
-export function fromEtcdLimit(
-  name: string,
-  resource: 'cpu' | 'memory',
-  divisor: string,
-): EnvironmentVariable {
+export function fromEtcdLimit(name: string, resource: 'cpu' | 'memory', divisor: string): EnvVar {
   return {
     name,
     valueFrom: {
@@ -28,7 +24,7 @@ export function fromEtcdLimit(
   };
 }
 
-const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
+const GO_ENVIRONMENT: readonly EnvVar[] = [
   // Go lets its heap double between two collections. One MB for each MiB makes it collect at 95% of the limit instead.
   fromEtcdLimit('QUORATE_MEMORY_MIB', 'memory', '1Mi'),
   { name: 'GOMEMLIMIT', value: '$(QUORATE_MEMORY_MIB)000000' },
@@ -46,7 +42,7 @@ const podSpecSchema = v.object({
 });
 
 /** Returns whether the merge with `podTemplate.spec` would give a variable both `value` and `valueFrom`, which is invalid. */
-function conflictsWithPatch(variable: EnvironmentVariable, podSpec: unknown): boolean {
+function conflictsWithPatch(variable: EnvVar, podSpec: unknown): boolean {
   const parsed = v.safeParse(podSpecSchema, podSpec);
   const container = parsed.success
     ? parsed.output.containers.find(({ name }) => name === ETCD_CONTAINER)

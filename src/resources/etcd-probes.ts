@@ -1,6 +1,6 @@
+import type { Probe } from '../adapters/kube/kubernetes-models.ts';
 import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/defrag-at-startup.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
-import type { Handler, Probe } from './container-spec-types.ts';
 import { PORTS } from './ports.ts';
 
 export type EtcdProbes = {
@@ -57,13 +57,13 @@ export function etcdProbesOf(version: EtcdVersion): EtcdProbes {
   };
 }
 
-const STARTED: Handler = { httpGet: { path: `/started?wait=${STARTUP_WAIT_SECONDS}s`, port: PORTS.agent } };
+const STARTED: Probe = { httpGet: { path: `/started?wait=${STARTUP_WAIT_SECONDS}s`, port: PORTS.agent } };
 
 /**
  * Returns the liveness check. Older patch releases have no check that is independent of cluster state, so only the port
  * is tested.
  */
-function livenessOf(version: EtcdVersion): Handler {
+function livenessOf(version: EtcdVersion): Probe {
   const port = PORTS.metrics;
   return isBefore(version, LIVEZ_SINCE_PATCH)
     ? { tcpSocket: { port } }
@@ -71,7 +71,7 @@ function livenessOf(version: EtcdVersion): Handler {
 }
 
 /** Returns the readiness check. Older patch releases report a learner as ready, so the agent is queried instead. */
-function readinessOf(version: EtcdVersion): Handler {
+function readinessOf(version: EtcdVersion): Probe {
   const port = isBefore(version, LEARNER_UNREADY_SINCE_PATCH) ? PORTS.agent : PORTS.metrics;
   return { httpGet: { path: '/readyz', port } };
 }

@@ -1,31 +1,56 @@
 /** The kinds of objects the operator reads and writes. */
+
+import type {
+  ConfigMap,
+  CronJob,
+  Deployment,
+  Job,
+  KubeNode,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Secret,
+  Service,
+  StatefulSet,
+} from '../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { objectNamesOf } from './object-names.ts';
 
-export const JOB: ResourceType = { apiVersion: 'batch/v1', kind: 'Job', plural: 'jobs' };
-export const CRON_JOB: ResourceType = { apiVersion: 'batch/v1', kind: 'CronJob', plural: 'cronjobs' };
-export const DEPLOYMENT: ResourceType = { apiVersion: 'apps/v1', kind: 'Deployment', plural: 'deployments' };
-export const STATEFUL_SET: ResourceType = {
+export const JOB: ResourceType<Job> = { apiVersion: 'batch/v1', kind: 'Job', plural: 'jobs' };
+export const CRON_JOB: ResourceType<CronJob> = {
+  apiVersion: 'batch/v1',
+  kind: 'CronJob',
+  plural: 'cronjobs',
+};
+export const DEPLOYMENT: ResourceType<Deployment> = {
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  plural: 'deployments',
+};
+export const STATEFUL_SET: ResourceType<StatefulSet> = {
   apiVersion: 'apps/v1',
   kind: 'StatefulSet',
   plural: 'statefulsets',
 };
-export const CLAIM: ResourceType = {
+export const CLAIM: ResourceType<PersistentVolumeClaim> = {
   apiVersion: 'v1',
   kind: 'PersistentVolumeClaim',
   plural: 'persistentvolumeclaims',
 };
 /** PersistentVolumes and Nodes are cluster-scoped. */
-export const VOLUME: ResourceType = {
+export const VOLUME: ResourceType<PersistentVolume> = {
   apiVersion: 'v1',
   kind: 'PersistentVolume',
   plural: 'persistentvolumes',
 };
-export const NODE: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
-export const SECRET: ResourceType = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets' };
-export const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
-export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
+export const NODE: ResourceType<KubeNode> = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
+export const SECRET: ResourceType<Secret> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets' };
+export const SERVICE: ResourceType<Service> = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
+export const CONFIG_MAP: ResourceType<ConfigMap> = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  plural: 'configmaps',
+};
 
 /**
  * The kinds that the operator applies. For most of them, the operator only needs to detect changes by other clients.

@@ -2,6 +2,8 @@
  * There are two sets of labels. Selector labels never change. Objects have additional labels, such as the version.
  * Selectors and PVC templates are immutable, so they may use only the selector labels.
  */
+
+import type { KubeObject } from '../adapters/kube/kubernetes-models.ts';
 import type { Labels } from '../api/types/kubernetes.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../model/etcd-version.ts';
 
@@ -67,9 +69,6 @@ export function labelsOf(
 }
 
 /** Returns whether a quorate operator created the object for the cluster with this name. */
-export function isManagedForCluster(
-  { metadata: { labels = {} } }: { readonly metadata: { readonly labels?: Labels } },
-  cluster: string,
-): boolean {
+export function isManagedForCluster({ metadata: { labels = {} } }: KubeObject, cluster: string): boolean {
   return labels[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/managed-by'] === MANAGED_BY;
 }

@@ -1,40 +1,28 @@
-import type { Labels } from '../api/types/kubernetes.ts';
+import type {
+  NetworkPolicy,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+} from '../adapters/kube/kubernetes-models.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { restoreLabelsOf, selectorLabelsOf, TARGET_CLUSTER_LABEL } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
-type Selector = { readonly matchLabels: Labels };
-type Peer = { readonly podSelector: Selector; readonly namespaceSelector?: Selector };
-
-type NetworkPolicy = AppliedObject & {
-  readonly apiVersion: 'networking.k8s.io/v1';
-  readonly kind: 'NetworkPolicy';
-  readonly spec: {
-    readonly podSelector: Selector;
-    readonly policyTypes: readonly ['Ingress'];
-    readonly ingress: readonly {
-      readonly from?: readonly Peer[];
-      readonly ports: readonly { readonly port: number; readonly protocol: 'TCP' }[];
-    }[];
-  };
-};
-
 /**
  * Builds the NetworkPolicy. The peer port is open to members. The agent ports are open to members, the operator and the
  * restore Job that recovers the cluster. The client and metrics ports are open to all. Kubelet probes and hooks are
  * never blocked, because a node can always reach its own Pods.
  */
-export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
+export function networkPolicy(resolved: ResolvedSpec): AppliedObject<NetworkPolicy> {
   const { names, settings } = resolved;
-  const podSelector: Selector = { matchLabels: selectorLabelsOf(names.cluster) };
-  const members: Peer = { podSelector };
+  const podSelector = { matchLabels: selectorLabelsOf(names.cluster) };
+  const members: NetworkPolicyPeer = { podSelector };
   // The second selector is for a recovery that an earlier release started.
   const recoveries = [
     { [TARGET_CLUSTER_LABEL]: names.cluster, 'app.kubernetes.io/component': 'restore' },
     restoreLabelsOf(names.cluster),
-  ].map((matchLabels): Peer => ({ podSelector: { matchLabels } }));
+  ].map((matchLabels): NetworkPolicyPeer => ({ podSelector: { matchLabels } }));
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -44,7 +32,7 @@ export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
       policyTypes: ['Ingress'],
       ingress: [
         // The members of a migration's source can run anywhere.
-        { ...(resolved.isMigrating ? {} : { from: [members] }), ports: [tcp(PORTS.peer)] },
+        { from: resolved.isMigrating ? undefined : [members], ports: [tcp(PORTS.peer)] },
         {
           from: [members, ...recoveries, ...operatorOf(settings.operator)],
           ports: [tcp(PORTS.agent), ...(resolved.tls === undefined ? [] : [tcp(PORTS.agentTls)])],
@@ -56,7 +44,7 @@ export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
 }
 
 /** Returns the peer that selects the operator. Every namespace has a label with its name since Kubernetes 1.21. */
-function operatorOf(operator: ResolvedSpec['settings']['operator']): readonly Peer[] {
+function operatorOf(operator: ResolvedSpec['settings']['operator']): readonly NetworkPolicyPeer[] {
   return operator === undefined
     ? []
     : [
@@ -67,6 +55,6 @@ function operatorOf(operator: ResolvedSpec['settings']['operator']): readonly Pe
       ];
 }
 
-function tcp(port: number): { readonly port: number; readonly protocol: 'TCP' } {
+function tcp(port: number): NetworkPolicyPort {
   return { port, protocol: 'TCP' };
 }

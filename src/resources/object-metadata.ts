@@ -1,5 +1,6 @@
+import type { OwnerReference } from '../adapters/kube/kubernetes-models.ts';
 import type { Annotations } from '../api/types/kubernetes.ts';
-import type { AppliedMetadata, OwnerReference } from './applied-object-types.ts';
+import type { AppliedMetadata } from './applied-object-types.ts';
 import { type Component, labelsOf } from './labels.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 

@@ -1,51 +1,44 @@
-import type { Annotations, Labels, LocalReference, PassThrough } from '../api/types/kubernetes.ts';
+import type {
+  Affinity,
+  Container,
+  PodSpec,
+  PodVolume,
+  TopologySpreadConstraint,
+} from '../adapters/kube/kubernetes-models.ts';
+import type { Annotations, Labels, PassThrough } from '../api/types/kubernetes.ts';
 import {
   agentOrdinaryContainer,
   agentSidecar,
   configuredAgentResources,
   pipeInitContainer,
 } from './agent-container.ts';
-import type { Container } from './container-spec-types.ts';
 import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
 import { labelsOf, selectorLabelsOf } from './labels.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
 import { tlsAnnotationsOf } from './pod-tls-volumes.ts';
-import { type Volume, volumesOf } from './pod-volumes.ts';
+import { volumesOf } from './pod-volumes.ts';
 import { findForbiddenPodChange } from './reject-protected-pod-changes.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { findPatchFault, strategicMerge } from './strategic-merge.ts';
 
-export type PodTemplate = {
-  readonly metadata: { readonly labels: Labels; readonly annotations: Annotations };
-  readonly spec: PodSpec;
+type MemberPodSpec = PodSpec & {
+  readonly serviceAccountName: string;
+  readonly initContainers: readonly Container[];
+  readonly volumes: readonly PodVolume[];
 };
 
-/** The subset of a core/v1 PodSpec that the operator sets. */
-type PodSpec = {
-  readonly serviceAccountName: string;
-  readonly automountServiceAccountToken: false;
-  readonly enableServiceLinks: false;
-  readonly terminationGracePeriodSeconds: number;
-  readonly securityContext: PassThrough;
-  readonly shareProcessNamespace?: true;
-  readonly initContainers: readonly Container[];
-  readonly containers: readonly Container[];
-  readonly volumes: readonly Volume[];
-  readonly affinity: PassThrough;
-  readonly topologySpreadConstraints: readonly PassThrough[];
-  readonly nodeSelector?: Labels;
-  readonly tolerations?: readonly PassThrough[];
-  readonly priorityClassName?: string;
-  readonly imagePullSecrets?: readonly LocalReference[];
+export type MemberPodTemplate = {
+  readonly metadata: { readonly labels: Labels; readonly annotations: Annotations };
+  readonly spec: MemberPodSpec;
 };
 
 /**
  * Builds the template of the member Pods. It must not depend on anything that scaling changes, or scaling would restart
  * all members.
  */
-export function podTemplate(resolved: ResolvedSpec): PodTemplate {
+export function podTemplate(resolved: ResolvedSpec): MemberPodTemplate {
   const base = baseTemplate(resolved);
   const patch = resolved.spec.podTemplate?.spec;
   return patch === undefined ? base : { ...base, spec: applyPatch(base.spec, patch) };
@@ -69,11 +62,11 @@ export function validatePodPatch(resolved: ResolvedSpec): string | undefined {
 }
 
 /** Applies the user's patch. The cast is safe because `validatePodPatch` ensures that the required parts remain. */
-function applyPatch(base: PodSpec, patch: PassThrough): PodSpec {
-  return strategicMerge(base, patch, POD_MERGE_KEYS) as PodSpec;
+function applyPatch(base: PodSpec, patch: PassThrough): MemberPodSpec {
+  return strategicMerge(base, patch, POD_MERGE_KEYS) as MemberPodSpec;
 }
 
-function baseTemplate(resolved: ResolvedSpec): PodTemplate {
+function baseTemplate(resolved: ResolvedSpec): MemberPodTemplate {
   const { names, version, ownerUid, spec } = resolved;
   const { metadata, securityContext } = spec.podTemplate ?? {};
   const cluster = { name: names.cluster, version, isManaged: ownerUid !== undefined };
@@ -92,7 +85,7 @@ function baseTemplate(resolved: ResolvedSpec): PodTemplate {
       enableServiceLinks: false,
       terminationGracePeriodSeconds: gracePeriodSecondsOf(spec),
       securityContext: { ...POD_SECURITY, ...securityContext },
-      ...(stopsEtcdInPlace(resolved) ? { shareProcessNamespace: true } : {}),
+      shareProcessNamespace: stopsEtcdInPlace(resolved) || undefined,
       ...containersOf(resolved),
       volumes: volumesOf(resolved),
       ...placementOf(resolved),
@@ -100,7 +93,7 @@ function baseTemplate(resolved: ResolvedSpec): PodTemplate {
   };
 }
 
-function containersOf(resolved: ResolvedSpec): Pick<PodSpec, 'initContainers' | 'containers'> {
+function containersOf(resolved: ResolvedSpec): Pick<MemberPodSpec, 'initContainers' | 'containers'> {
   const etcd = etcdContainer(resolved);
   switch (resolved.settings.sidecarMode) {
     case 'native':
@@ -114,33 +107,23 @@ function containersOf(resolved: ResolvedSpec): Pick<PodSpec, 'initContainers' | 
   }
 }
 
-function placementOf({
-  names,
-  spec: { podTemplate: settings = {} },
-}: ResolvedSpec): Pick<
-  PodSpec,
-  | 'affinity'
-  | 'topologySpreadConstraints'
-  | 'nodeSelector'
-  | 'tolerations'
-  | 'priorityClassName'
-  | 'imagePullSecrets'
-> {
-  const { nodeSelector, tolerations, priorityClassName, imagePullSecrets } = settings;
+function placementOf({ names, spec }: ResolvedSpec): Partial<MemberPodSpec> {
+  // The CRD passes these structures through, and the API server validates them in the StatefulSet.
+  const settings = (spec.podTemplate ?? {}) as Partial<PodSpec>;
   return {
     affinity: settings.affinity ?? affinityOf(names.cluster),
     topologySpreadConstraints: settings.topologySpreadConstraints ?? topologySpreadOf(names.cluster),
-    ...(nodeSelector === undefined ? {} : { nodeSelector }),
-    ...(tolerations === undefined ? {} : { tolerations }),
-    ...(priorityClassName === undefined ? {} : { priorityClassName }),
-    ...(imagePullSecrets === undefined ? {} : { imagePullSecrets }),
+    nodeSelector: settings.nodeSelector,
+    tolerations: settings.tolerations,
+    priorityClassName: settings.priorityClassName,
+    imagePullSecrets: settings.imagePullSecrets,
   };
 }
 
 // The default placement of member Pods. They are spread out if possible, but spreading never blocks scheduling.
 
 /** Returns an anti-affinity that prefers different nodes. */
-function affinityOf(cluster: string): PassThrough {
+function affinityOf(cluster: string): Affinity {
   return {
     podAntiAffinity: {
       preferredDuringSchedulingIgnoredDuringExecution: [
@@ -157,7 +140,7 @@ function affinityOf(cluster: string): PassThrough {
 }
 
 /** Returns a constraint that prefers an even spread across zones. */
-function topologySpreadOf(cluster: string): readonly PassThrough[] {
+function topologySpreadOf(cluster: string): readonly TopologySpreadConstraint[] {
   return [
     {
       maxSkew: 1,

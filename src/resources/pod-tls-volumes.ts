@@ -1,8 +1,8 @@
 /** The TLS parts of a member Pod: the Secret volumes, their mounts, and the agent's configuration. */
 
-import type { Annotations, EnvironmentVariable } from '../api/types/kubernetes.ts';
+import type { EnvVar, PodVolume, VolumeMount, VolumeProjection } from '../adapters/kube/kubernetes-models.ts';
+import type { Annotations } from '../api/types/kubernetes.ts';
 import { TLS_PATH } from './container-paths.ts';
-import type { VolumeMount } from './container-spec-types.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { mountedSecretOf, TLS_ANNOTATION, type TlsMode, tlsAnnotationOf } from './tls-mode.ts';
@@ -10,33 +10,27 @@ import { mountedSecretOf, TLS_ANNOTATION, type TlsMode, tlsAnnotationOf } from '
 /** The common name of the peer certificates that the operator issues. */
 export const PEER_NAME = 'etcd-peer';
 
-type Source = { readonly secret: { readonly name: string; readonly items: readonly Item[] } };
-type Item = { readonly key: string; readonly path: string };
-
-export type TlsVolume = {
-  readonly name: string;
-  readonly projected: { readonly defaultMode: number; readonly sources: readonly Source[] };
-};
-
 /** Readable only by the file's owner and the Pod's group, which both containers belong to. */
 export const SECRET_FILE_MODE = 0o440;
 
 type Directory = 'client' | 'peer' | 'agent';
 
 /** Returns the Secret volumes, or an empty list without TLS. */
-export function tlsVolumesOf(resolved: ResolvedSpec): readonly TlsVolume[] {
+export function tlsVolumesOf(resolved: ResolvedSpec): readonly PodVolume[] {
   const { tls, names } = resolved;
   if (tls === undefined) {
     return [];
   }
   const secrets = { client: names.serverSecret, peer: names.peerSecret, agent: names.agentSecret };
-  return directoriesOf(tls).map((directory) => ({
-    name: volumeNameOf(directory),
-    projected: {
-      defaultMode: SECRET_FILE_MODE,
-      sources: [tlsSecretSource(mountedSecretOf(secrets[directory], tls))],
-    },
-  }));
+  return directoriesOf(tls).map(
+    (directory): PodVolume => ({
+      name: volumeNameOf(directory),
+      projected: {
+        defaultMode: SECRET_FILE_MODE,
+        sources: [tlsSecretSource(mountedSecretOf(secrets[directory], tls))],
+      },
+    }),
+  );
 }
 
 /** Returns the TLS mounts of a container. etcd mounts only its own certificates and CAs, and the agent mounts all. */
@@ -44,15 +38,17 @@ export function tlsMountsOf({ tls }: ResolvedSpec, container: 'etcd' | 'agent'):
   const directories = tls === undefined ? [] : directoriesOf(tls);
   return directories
     .filter((directory) => container === 'agent' || directory !== 'agent')
-    .map((directory) => ({
-      name: volumeNameOf(directory),
-      mountPath: `${TLS_PATH}/${directory}`,
-      readOnly: true,
-    }));
+    .map(
+      (directory): VolumeMount => ({
+        name: volumeNameOf(directory),
+        mountPath: `${TLS_PATH}/${directory}`,
+        readOnly: true,
+      }),
+    );
 }
 
 /** Returns the agent's TLS environment variables, or an empty list without TLS. */
-export function tlsEnvironmentOf({ tls, isMigrating }: ResolvedSpec): readonly EnvironmentVariable[] {
+export function tlsEnvironmentOf({ tls, isMigrating }: ResolvedSpec): readonly EnvVar[] {
   if (tls === undefined) {
     return [];
   }
@@ -97,14 +93,10 @@ function volumeNameOf(directory: Directory): string {
   return `tls-${directory}`;
 }
 
-export function tlsSecretSource(name: string): Source {
-  return { secret: { name, items: [item('tls.crt'), item('tls.key'), item('ca.crt')] } };
+export function tlsSecretSource(name: string): VolumeProjection {
+  return { secret: { name, items: ['tls.crt', 'tls.key', 'ca.crt'].map((key) => ({ key, path: key })) } };
 }
 
-function item(key: string): Item {
-  return { key, path: key };
-}
-
-function value(name: string, text: string | number): EnvironmentVariable {
+function value(name: string, text: string | number): EnvVar {
   return { name, value: String(text) };
 }

@@ -1,10 +1,11 @@
+import type { PodVolume } from '../adapters/kube/kubernetes-models.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import type { Quantity } from '../api/types/kubernetes.ts';
 import { volumeSizeOf } from '../api/validation/storage-rules.ts';
 import { LOG_AHEAD_BYTES, QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
 import { DATA_VOLUME } from './object-names.ts';
-import { type TlsVolume, tlsVolumesOf } from './pod-tls-volumes.ts';
+import { tlsVolumesOf } from './pod-tls-volumes.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { migrationPartsOf } from './source-credentials.ts';
 import { signingKeyPartsOf } from './token-signing-key.ts';
@@ -15,23 +16,6 @@ export const GATE_VOLUME = 'gate';
 /** The name of the volume with the agent's credentials for the API server. */
 export const API_ACCESS_VOLUME = 'api-access';
 
-type EmptyDir = { readonly medium?: 'Memory'; readonly sizeLimit: string };
-
-type Projection =
-  | { readonly serviceAccountToken: { readonly path: string; readonly expirationSeconds: number } }
-  | {
-      readonly configMap: {
-        readonly name: string;
-        readonly items: readonly { readonly key: string; readonly path: string }[];
-      };
-    };
-
-export type Volume = { readonly name: string } & (
-  | { readonly emptyDir: EmptyDir }
-  | { readonly projected: { readonly sources: readonly Projection[] } }
-  | TlsVolume
-);
-
 /** The same lifetime as the tokens that Kubernetes mounts automatically. The kubelet renews a token after 80% of it. */
 const TOKEN_SECONDS = 3607;
 
@@ -41,7 +25,7 @@ const GATE_SIZE_MAX = '1Mi';
 export const gateVolume = {
   name: GATE_VOLUME,
   emptyDir: { medium: 'Memory', sizeLimit: GATE_SIZE_MAX },
-} as const satisfies Volume;
+} as const satisfies PodVolume;
 
 /** The credentials that a Pod needs to access the API server as its ServiceAccount. */
 export const apiAccess = {
@@ -53,15 +37,15 @@ export const apiAccess = {
       { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
     ],
   },
-} as const satisfies Volume;
+} as const satisfies PodVolume;
 
 /**
  * Returns the volumes in the Pod template. The persistent data volume is not included, because the StatefulSet adds
  * each Pod's PVC. The token is a separate volume, so that only the agent container mounts it.
  */
-export function volumesOf(resolved: ResolvedSpec): readonly Volume[] {
+export function volumesOf(resolved: ResolvedSpec): readonly PodVolume[] {
   const { spec } = resolved;
-  const common: readonly Volume[] = [
+  const common: readonly PodVolume[] = [
     gateVolume,
     apiAccess,
     ...tlsVolumesOf(resolved),

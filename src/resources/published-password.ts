@@ -1,7 +1,7 @@
 /** The Secrets in which a release of the etcd chart publishes the root password. The Jobs and the agents share them. */
 
-import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
 import { dataIn } from '../adapters/kube/kube-object.ts';
+import type { Secret } from '../adapters/kube/kubernetes-models.ts';
 import { connectionKeysOf } from '../api/connection-secret-keys.ts';
 import { ROOT } from '../model/etcd-auth.ts';
 import type { ChartAnnotation } from './chart-annotation.ts';
@@ -23,7 +23,7 @@ export function authSyncedValue(clusterId: string, { setupJob }: Pick<ChartAnnot
   return `${clusterId}/${setupJob}`;
 }
 
-export function publishedPasswordOf(connection: LiveObject | undefined, keys: Keys): string | undefined {
+export function publishedPasswordOf(connection: Secret | undefined, keys: Keys): string | undefined {
   return connection && dataIn(connection).get(passwordKeyOf(connection, keys));
 }
 
@@ -41,11 +41,11 @@ export function endsWithLineBreak(password = ''): boolean {
 
 /** Returns the connection Secret with these credentials, or without any if `password` is undefined. */
 export function withPublishedPassword(
-  connection: LiveObject,
+  connection: Secret,
   keys: Keys,
   password: string | undefined,
   annotations: Readonly<Record<string, string>> = {},
-): KubeObject {
+): Secret {
   const key = connectionKeysOf(keys.connectionKeys);
   const entries = {
     [passwordKeyOf(connection, keys)]: undefined,
@@ -57,11 +57,11 @@ export function withPublishedPassword(
 
 /** Returns a copy of the Secret with these entries and annotations. An undefined entry is removed. */
 export function withEntries(
-  secret: LiveObject,
+  secret: Secret,
   entries: Readonly<Record<string, string | undefined>>,
   annotations?: Readonly<Record<string, string>>,
-): KubeObject {
-  const kept = Object.entries(Object(secret['data'])).filter(([key]) => !Object.hasOwn(entries, key));
+): Secret {
+  const kept = Object.entries(secret.data ?? {}).filter(([key]) => !Object.hasOwn(entries, key));
   const added = Object.entries(entries).flatMap(([key, text]) =>
     text === undefined ? [] : [[key, Buffer.from(text).toString('base64')]],
   );
@@ -75,6 +75,6 @@ export function withEntries(
   };
 }
 
-function passwordKeyOf({ metadata }: LiveObject, { connectionKeys }: Keys): string {
+function passwordKeyOf({ metadata }: Secret, { connectionKeys }: Keys): string {
   return metadata.annotations?.[PASSWORD_KEY_ANNOTATION] ?? connectionKeysOf(connectionKeys).password;
 }

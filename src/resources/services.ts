@@ -1,33 +1,9 @@
-import type { Labels } from '../api/types/kubernetes.ts';
+import type { Service, ServicePort, ServiceSpec } from '../adapters/kube/kubernetes-models.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-
-type ServicePort = {
-  readonly name: string;
-  readonly port: number;
-  readonly protocol: 'TCP';
-  readonly appProtocol: string;
-  readonly nodePort?: number;
-};
-
-type Service = AppliedObject & {
-  readonly apiVersion: 'v1';
-  readonly kind: 'Service';
-  readonly spec: {
-    readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
-    readonly clusterIP?: 'None';
-    readonly loadBalancerClass?: string;
-    readonly loadBalancerSourceRanges?: readonly string[];
-    readonly ipFamilies?: readonly ('IPv4' | 'IPv6')[];
-    readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
-    readonly publishNotReadyAddresses?: true;
-    readonly selector: Labels;
-    readonly ports: readonly ServicePort[];
-  };
-};
 
 /**
  * `appProtocol` is an IANA service name, as Kubernetes requires. etcd serves gRPC and HTTP/1 on one port, so either of
@@ -48,7 +24,7 @@ const AGENT_TLS_PORT = portOf('agent-tls', PORTS.agentTls, 'https');
  * Builds the headless Service that provides the members' DNS names. The names are published before a Pod is ready,
  * because members that wait for each other could otherwise never connect.
  */
-export function peerService(resolved: ResolvedSpec): Service {
+export function peerService(resolved: ResolvedSpec): AppliedObject<Service> {
   const { names } = resolved;
   return {
     apiVersion: 'v1',
@@ -66,7 +42,7 @@ export function peerService(resolved: ResolvedSpec): Service {
 }
 
 /** Builds the Service for clients. Only ready members are its endpoints. */
-export function clientService(resolved: ResolvedSpec): Service {
+export function clientService(resolved: ResolvedSpec): AppliedObject<Service> {
   const { names, spec } = resolved;
   const { type = 'ClusterIP', annotations, nodePort, ...balancer } = spec.clientService ?? {};
   return {
@@ -87,14 +63,14 @@ export function clientService(resolved: ResolvedSpec): Service {
  * Returns the IP family settings. All Services use the same, because members are reachable only on the family they
  * listen on.
  */
-function familiesOf({ spec }: ResolvedSpec): Pick<Service['spec'], 'ipFamilies' | 'ipFamilyPolicy'> {
+function familiesOf({ spec }: ResolvedSpec): Pick<ServiceSpec, 'ipFamilies' | 'ipFamilyPolicy'> {
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   // The policy that the API server infers for a new Service. It is set explicitly, because an existing Service would
   // keep its old policy and the update would fail.
   const inferred = [undefined, 'SingleStack', 'RequireDualStack'] as const;
   const policy = ipFamilyPolicy ?? inferred[ipFamilies.length];
   return {
-    ...(ipFamilies.length === 0 ? {} : { ipFamilies }),
+    ipFamilies: ipFamilies.length === 0 ? undefined : ipFamilies,
     ...(policy === undefined ? {} : { ipFamilyPolicy: policy }),
   };
 }

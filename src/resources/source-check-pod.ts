@@ -1,13 +1,14 @@
 /** The temporary Pod from which `kubectl etcd migrate --plan` checks a source, and the result that the Pod logs. */
 
 import * as v from 'valibot';
-import type { KubeObject, ObjectMeta } from '../adapters/kube/kube-object.ts';
+import type { Container, KubeMetadata, Pod } from '../adapters/kube/kubernetes-models.ts';
 import type { PasswordReference } from '../api/types/security-spec.ts';
 import { sourceReportSchema } from '../model/migration/source-report.ts';
 import { JOB_NODE_FLAGS, jsonVariable } from './backup/job-pod.ts';
+import type { MountedVolume } from './backup/job-volumes.ts';
+import { mountsOf } from './backup/job-volumes.ts';
 import { BACKUP_PROGRAM, IMAGE_NODE, SOURCE_PATH, TLS_PATH } from './container-paths.ts';
-import { CONTAINER_SECURITY } from './container-spec-types.ts';
-import { POD_SECURITY } from './pod-security.ts';
+import { CONTAINER_SECURITY, POD_SECURITY } from './pod-security.ts';
 import { SECRET_FILE_MODE } from './pod-tls-volumes.ts';
 import { sourceVolumeOf } from './source-credentials.ts';
 
@@ -50,11 +51,7 @@ export type SourceConnection = {
   readonly hasPeerAutoTls: boolean;
 };
 
-export function sourceCheckPod(
-  metadata: ObjectMeta,
-  image: string,
-  connection: SourceConnection,
-): KubeObject {
+export function sourceCheckPod(metadata: KubeMetadata, image: string, connection: SourceConnection): Pod {
   const {
     endpoints,
     rootPasswordSecret,
@@ -68,7 +65,11 @@ export function sourceCheckPod(
     migration: { endpoints, ...(clientCertificateSecret === undefined ? {} : { clientCertificateSecret }) },
     security: { auth: rootPasswordSecret === undefined ? {} : { rootPasswordSecret } },
   });
-  const whole = (name: string, secretName: string | undefined, mountPath: string) =>
+  const whole = (
+    name: string,
+    secretName: string | undefined,
+    mountPath: string,
+  ): readonly MountedVolume[] =>
     secretName === undefined
       ? []
       : [{ volume: { name, secret: { secretName, defaultMode: SECRET_FILE_MODE } }, mountPath }];
@@ -77,14 +78,14 @@ export function sourceCheckPod(
     ...whole('ca', caSecret, CHECK_CA_PATH),
     ...whole('certificate', certificateSecret, CHECK_CERTIFICATE_PATH),
   ];
-  const container = {
+  const container: Container = {
     name: SOURCE_CHECK_TASK,
     image,
     imagePullPolicy: 'IfNotPresent',
     command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, SOURCE_CHECK_TASK],
     env: [jsonVariable(SOURCE_CHECK_VARIABLE, { endpoints, hasPeerAutoTls, caFile })],
     resources: { requests: { cpu: '50m', memory: '128Mi' }, limits: { cpu: '1', memory: '256Mi' } },
-    volumeMounts: mounted.map(({ volume, mountPath }) => ({ name: volume.name, mountPath, readOnly: true })),
+    volumeMounts: mountsOf(mounted),
     securityContext: CONTAINER_SECURITY,
   };
   return {

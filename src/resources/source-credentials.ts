@@ -1,10 +1,8 @@
 /** The parts of a Pod that give access to the source of a live migration. */
 
+import type { EnvVar, PodVolume, VolumeMount } from '../adapters/kube/kubernetes-models.ts';
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
-import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 import { SOURCE_PATH } from './container-paths.ts';
-import type { VolumeMount } from './container-spec-types.ts';
-import type { TlsVolume } from './pod-tls-volumes.ts';
 import { SECRET_FILE_MODE, tlsSecretSource } from './pod-tls-volumes.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
@@ -14,7 +12,7 @@ const SOURCE_VOLUME = 'source';
 export function sourceVolumeOf({
   migration,
   security,
-}: Pick<EtcdClusterSpec, 'migration' | 'security'>): TlsVolume | undefined {
+}: Pick<EtcdClusterSpec, 'migration' | 'security'>): PodVolume | undefined {
   const password = security?.auth?.rootPasswordSecret;
   const certificate = migration?.clientCertificateSecret;
   const sources = [
@@ -32,9 +30,9 @@ export function sourceVolumeOf({
 
 /** Returns what the agent's container and its Pod need during a migration. All lists are empty at other times. */
 export function migrationPartsOf({ spec, isMigrating }: ResolvedSpec): {
-  readonly volumes: readonly TlsVolume[];
+  readonly volumes: readonly PodVolume[];
   readonly mounts: readonly VolumeMount[];
-  readonly environment: readonly EnvironmentVariable[];
+  readonly environment: readonly EnvVar[];
 } {
   const volume = isMigrating ? sourceVolumeOf(spec) : undefined;
   const autoTls =

@@ -1,34 +1,20 @@
-import type { Annotations, Labels, PassThrough } from '../api/types/kubernetes.ts';
+import type { ClaimTemplate, StatefulSet, StatefulSetSpec } from '../adapters/kube/kubernetes-models.ts';
+import type { Annotations } from '../api/types/kubernetes.ts';
 import { DEFRAG_ANNOTATION } from '../model/defrag-at-startup.ts';
 import { APPLIED_BY_ANNOTATION, type AppliedBy, appliedByText } from './applied-by-annotation.ts';
 import type { AppliedObject } from './applied-object-types.ts';
-import { type ClaimTemplate, claimTemplateOf } from './claim-template.ts';
+import { claimTemplateOf } from './claim-template.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { SUPPORTED_SINCE_MINOR } from './operator-wide-settings.ts';
-import { type PodTemplate, podTemplate } from './pod-template.ts';
+import type { MemberPodTemplate } from './pod-template.ts';
+import { podTemplate } from './pod-template.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteText } from './volumes-to-delete-annotation.ts';
 
-type Retention = 'Retain' | 'Delete';
-
-type StatefulSet = AppliedObject & {
-  readonly apiVersion: 'apps/v1';
-  readonly kind: 'StatefulSet';
-  readonly spec: {
-    readonly replicas: number;
-    readonly serviceName: string;
-    readonly podManagementPolicy: 'Parallel';
-    readonly updateStrategy: { readonly type: 'OnDelete' | 'RollingUpdate' };
-    readonly selector: { readonly matchLabels: Labels };
-    readonly template: PodTemplate;
-    readonly volumeClaimTemplates?: readonly (ClaimTemplate | PassThrough)[];
-    readonly persistentVolumeClaimRetentionPolicy?: {
-      readonly whenDeleted: Retention;
-      readonly whenScaled: Retention;
-    };
-  };
+type MemberStatefulSet = AppliedObject<StatefulSet> & {
+  readonly spec: { readonly template: MemberPodTemplate };
 };
 
 /** The StatefulSet settings that each reconciliation decides. */
@@ -39,7 +25,7 @@ export type StatefulSetOptions = {
    * `spec.volumeClaimTemplates` of the existing StatefulSet, or undefined if it does not exist yet. The templates are
    * immutable, so they must be repeated exactly. Volumes are expanded through their PVCs.
    */
-  readonly claimTemplates: readonly PassThrough[] | undefined;
+  readonly claimTemplates: readonly ClaimTemplate[] | undefined;
   /** The ordinals of members removed by a scale-down. The operator deletes their volumes after they have left. */
   readonly volumesToDelete?: readonly number[];
   /** When the operator last triggered a retry by the StatefulSet controller (RFC 3339). Undefined if none is needed. */
@@ -56,7 +42,7 @@ const TRIED_AT_ANNOTATION = 'etcd.etcd.io/tried-at';
  * `OnDelete`, because replacing a Pod safely requires knowing whether the other members are healthy and which member is
  * the leader. Without an operator, Kubernetes replaces the Pods one at a time.
  */
-export function statefulSet(resolved: ResolvedSpec, options: StatefulSetOptions): StatefulSet {
+export function statefulSet(resolved: ResolvedSpec, options: StatefulSetOptions): MemberStatefulSet {
   const { names, ownerUid } = resolved;
   return {
     apiVersion: 'apps/v1',
@@ -97,7 +83,7 @@ function annotationsOf(
 function claimsOf(
   resolved: ResolvedSpec,
   options: StatefulSetOptions,
-): Pick<StatefulSet['spec'], 'volumeClaimTemplates' | 'persistentVolumeClaimRetentionPolicy'> {
+): Pick<StatefulSetSpec, 'volumeClaimTemplates' | 'persistentVolumeClaimRetentionPolicy'> {
   const template = claimTemplateOf(resolved);
   if (template === undefined) {
     return {};

@@ -1,11 +1,11 @@
 /** The parts of a member Pod that make etcd issue JSON Web Tokens (JWTs). */
 
+import type { PodVolume, VolumeMount, VolumeProjection } from '../adapters/kube/kubernetes-models.ts';
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../api/types/etcd-options-spec.ts';
 import type { JwtSpec, SignMethod } from '../api/types/jwt-spec.ts';
 import { SIGNING_KEY_DIRECTORY } from './container-paths.ts';
-import type { VolumeMount } from './container-spec-types.ts';
-import { SECRET_FILE_MODE, type TlsVolume } from './pod-tls-volumes.ts';
+import { SECRET_FILE_MODE } from './pod-tls-volumes.ts';
 
 export type SigningKey = { readonly name: string; readonly key: string; readonly signMethod: string };
 
@@ -50,7 +50,7 @@ export function etcdOptionsOf(spec: EtcdClusterSpec): EtcdOptionsSpec | undefine
 
 /** Returns the volume with the key, and its mount in the etcd container. Both lists are empty without JWTs. */
 export function signingKeyPartsOf(spec: EtcdClusterSpec): {
-  readonly volumes: readonly TlsVolume[];
+  readonly volumes: readonly PodVolume[];
   readonly mounts: readonly VolumeMount[];
 } {
   const jwt = jwtOf(spec);
@@ -58,7 +58,9 @@ export function signingKeyPartsOf(spec: EtcdClusterSpec): {
     return { volumes: [], mounts: [] };
   }
   const { name, key } = signingKeyOf(jwt);
-  const sources = [{ secret: { name, items: [{ key, path: SIGNING_KEY_FILE }] } }];
+  const sources: readonly VolumeProjection[] = [
+    { secret: { name, items: [{ key, path: SIGNING_KEY_FILE }] } },
+  ];
   return {
     volumes: [{ name: VOLUME, projected: { defaultMode: SECRET_FILE_MODE, sources } }],
     mounts: [{ name: VOLUME, mountPath: SIGNING_KEY_DIRECTORY, readOnly: true }],

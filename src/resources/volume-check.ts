@@ -1,6 +1,11 @@
 /** A temporary PVC, and a Job that writes to it. They show that a member could use a volume with the spec's settings. */
 
-import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
+import type {
+  Job,
+  LiveObject,
+  PersistentVolumeClaim,
+  PodVolume,
+} from '../adapters/kube/kubernetes-models.ts';
 import { jobSpecOf } from './backup/job-pod.ts';
 import { uniqueNameEndingWith } from './backup/run-name.ts';
 import { claimTemplateOf } from './claim-template.ts';
@@ -29,7 +34,7 @@ export function volumeCheckNameOf(cluster: string): string {
   return uniqueNameEndingWith(cluster, `-${TASK}`);
 }
 
-export function volumeCheckClaim(resolved: ResolvedSpec, subject: string): KubeObject {
+export function volumeCheckClaim(resolved: ResolvedSpec, subject: string): PersistentVolumeClaim {
   const template = claimTemplateOf(resolved);
   // Provisioners and admission policies can depend on the labels and annotations of the template.
   const annotations = { ...template?.metadata.annotations, [CHECK_SUBJECT_ANNOTATION]: subject };
@@ -41,10 +46,10 @@ export function volumeCheckClaim(resolved: ResolvedSpec, subject: string): KubeO
 }
 
 /** Builds the Job. Its Pod is placed like a member and runs as the same user, regardless of `jobPodTemplate`. */
-export function volumeCheckJob(resolved: ResolvedSpec, claimUid: string): KubeObject {
+export function volumeCheckJob(resolved: ResolvedSpec, claimUid: string): Job {
   const { names, spec, settings } = resolved;
   const name = volumeCheckNameOf(names.cluster);
-  const volume = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: name } };
+  const volume: PodVolume = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: name } };
   const job = jobSpecOf({
     task: TASK,
     command: ['/bin/sh', '-c', `echo ok > ${VOLUME_PATH}/${TASK}`],
@@ -72,13 +77,16 @@ export function volumeCheckJob(resolved: ResolvedSpec, claimUid: string): KubeOb
 }
 
 /** Reads the PVC of a check. Returns undefined for any other PVC. */
-export function readVolumeCheck(cluster: string, claim: LiveObject): ObservedVolumeCheck | undefined {
+export function readVolumeCheck(
+  cluster: string,
+  claim: LiveObject<PersistentVolumeClaim>,
+): ObservedVolumeCheck | undefined {
   const { name, uid, annotations = {}, creationTimestamp = '', deletionTimestamp } = claim.metadata;
   const subject = annotations[CHECK_SUBJECT_ANNOTATION];
   if (subject === undefined || name !== volumeCheckNameOf(cluster)) {
     return undefined;
   }
-  const { storageClassName, volumeName } = Object(claim['spec']);
+  const { storageClassName, volumeName } = claim.spec ?? {};
   return {
     name,
     uid,

@@ -16,7 +16,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   runtime: ['model'],
   'runtime/cli': BASE,
   'runtime/terminal': [],
-  api: ['model'],
+  api: ['model', 'adapters/kube'],
   resources: ['model', 'api', 'adapters/kube'],
   // The rules about a cluster that the operator, the etcd chart and the playground share.
   cluster: [...BASE, 'api', 'resources', ...adapters('etcd', 'kube', 'pki')],
@@ -139,7 +139,10 @@ export const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   '@bomb.sh/tab': ['src/plugin/commands/run-complete.ts'],
   '@peculiar/x509': ['src/adapters/pki/x509-issuer.ts'],
   'reflect-metadata': ['src/adapters/pki/x509-issuer.ts'],
-  '@kubernetes/client-node': ['src/adapters/kube/kube-config-{files,users}.ts'],
+  '@kubernetes/client-node': [
+    'src/adapters/kube/kube-config-{files,users}.ts',
+    'src/adapters/kube/kubernetes-models.ts',
+  ],
   '@aws-sdk/client-s3': ['src/adapters/backup-store/s3-*.ts'],
   '@azure/identity': ['src/adapters/backup-store/azure-store.ts'],
   '@azure/storage-blob': ['src/adapters/backup-store/azure-store.ts'],

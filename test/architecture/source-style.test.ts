@@ -45,6 +45,16 @@ describe('a source file', () => {
     );
   });
 
+  it('does not call `Object`, which returns `any`', () => {
+    const wrong = ALL_FILES.filter(
+      ({ path, code }) => !path.startsWith('test/') && /\bObject\(/.test(withoutStrings(code)),
+    );
+    assert.deepEqual(
+      wrong.map(({ path }) => path),
+      [],
+    );
+  });
+
   it('has no spread that only packs lines', () => {
     const packed = SOURCES.filter(({ code }) => /^\s*\.\.\.(\{.*\}|\[[^\]]*\]),$/m.test(code));
     assert.deepEqual(

@@ -9,10 +9,11 @@ import {
 } from '../../src/chart/check-old-release.ts';
 import { surveyOldCluster } from '../../src/chart/switch-from-bitnami.ts';
 import { parseEtcdVersion } from '../../src/model/etcd-version.ts';
+import type { AnyLiveObject } from '../support/any-object.ts';
 import { anObservedCluster } from '../support/observed-cluster-fixture.ts';
 import { CHART_CONFIG } from './chart-config-fixture.ts';
 
-function oldSet(variables: readonly string[], container = {}, claim = 'data') {
+function oldSet(variables: readonly string[], container = {}, claim = 'data'): AnyLiveObject {
   const containers = [
     { name: 'etcd', env: variables.map((name) => ({ name, value: 'true' })), ...container },
   ];

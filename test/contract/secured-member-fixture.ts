@@ -2,7 +2,6 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { dataIn } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../src/adapters/kube/object-client-interface.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
@@ -17,11 +16,13 @@ import { CertificateReconciler } from '../../src/operator/tls/certificate-reconc
 import { agentEnvironment } from '../../src/resources/agent-container.ts';
 import { GATE_PATH, TLS_PATH } from '../../src/resources/container-paths.ts';
 import { selectorLabelsOf } from '../../src/resources/labels.ts';
-import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.ts';
+import type { MemberPodTemplate } from '../../src/resources/pod-template.ts';
+import { podTemplate } from '../../src/resources/pod-template.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { fakeRecords } from '../adapters/controller-runtime/election/fake-records.ts';
 import { aResolvedSpec, TLS } from '../resources/resolved-spec-fixture.ts';
+import type { AnyLiveObject } from '../support/any-object.ts';
 import { captureLog } from '../support/captured-log.ts';
 import { type EtcdFromFile, startEtcdFromFile } from '../support/etcd-from-file.ts';
 import { aFakeClusterApi } from '../support/fake-cluster-api.ts';
@@ -43,7 +44,7 @@ const writerWithoutCertManager: Pick<ObjectWriter, 'apply'> = {
 /** Member 0 of a TLS cluster, as the operator and the agent configure it. A directory serves as the Pod's root. */
 export type SecuredMember = {
   /** The Pod template that the operator creates. */
-  readonly template: PodTemplate;
+  readonly template: MemberPodTemplate;
   /** The configuration that etcd received. */
   readonly document: Readonly<Record<string, unknown>>;
   readonly etcd: EtcdFromFile;
@@ -78,7 +79,7 @@ export async function aSecuredMember(t: TestContext, version: string): Promise<S
 
 /** Returns the Secrets that the operator issues for a cluster, and the CAs that the members trust. */
 export async function issuedSecrets(signal: AbortSignal): Promise<{
-  readonly secrets: (name: string) => LiveObject | undefined;
+  readonly secrets: (name: string) => AnyLiveObject | undefined;
   readonly trust: ReconciledCertificates['trust'];
 }> {
   const records = fakeRecords();
@@ -115,8 +116,8 @@ export async function issuedSecrets(signal: AbortSignal): Promise<{
 
 /** Writes the files of the Secret volumes that the etcd container mounts, with the modes that the kubelet sets. */
 async function mountSecrets(
-  { spec }: PodTemplate,
-  secrets: (name: string) => LiveObject | undefined,
+  { spec }: MemberPodTemplate,
+  secrets: (name: string) => AnyLiveObject | undefined,
   at: (path: string) => string,
 ): Promise<void> {
   for (const { name, mountPath } of spec.containers.flatMap(({ volumeMounts = [] }) => volumeMounts)) {
@@ -126,9 +127,9 @@ async function mountSecrets(
       continue;
     }
     await mkdir(at(mountPath), { recursive: true });
-    for (const { secret } of projected.sources) {
-      const stored = secrets(secret.name);
-      for (const { key, path } of secret.items) {
+    for (const { secret } of projected.sources ?? []) {
+      const stored = secrets(secret?.name ?? '');
+      for (const { key, path } of secret?.items ?? []) {
         const text = stored === undefined ? '' : (dataIn(stored).get(key) ?? '');
         await writeFile(at(join(mountPath, path)), text, { mode: projected.defaultMode });
       }

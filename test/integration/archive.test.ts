@@ -10,6 +10,7 @@ import type {
   WatchEvent,
 } from '../../src/adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../src/api/custom-resource-kinds.ts';
+import type { EtcdBackupStatus } from '../../src/api/types/etcd-backup.ts';
 import { archiveStatusOf, NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
 import { KnownSchedules } from '../../src/operator/cluster/observe/backup-schedule-cache.ts';
@@ -64,7 +65,7 @@ const RUN = {
   },
   spec: RUN_SPEC,
 };
-const RUN_STATUS = {
+const RUN_STATUS: EtcdBackupStatus = {
   phase: 'Completed',
   startTime: '2026-03-01T12:00:00Z',
   completionTime: '2026-03-01T12:01:30Z',

@@ -1,13 +1,13 @@
 /** Creates EtcdClusters on a real API server, and waits for their objects to change. */
 
 import assert from 'node:assert/strict';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectScope } from '../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
+import type { AnyLiveObject } from '../support/any-object.ts';
 import { type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import type { ObjectApi } from '../support/watched-object-api.ts';
 import { API } from './custom-resources.ts';
@@ -106,7 +106,7 @@ async function untilOnly(
   api: ObjectApi,
   type: ResourceType,
   scope: ObjectScope,
-  mayStay: (object: LiveObject) => boolean,
+  mayStay: (object: AnyLiveObject) => boolean,
 ): Promise<void> {
   const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
   const page = await api.list(type, { ...scope, limit: 500 }, signal);

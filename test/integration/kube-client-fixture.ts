@@ -8,13 +8,21 @@ import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts'
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
-import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import type { AnyObject } from '../support/any-object.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 
-export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
-export const NAMESPACE: ResourceType = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
+export const CONFIG_MAP: ResourceType<AnyObject> = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  plural: 'configmaps',
+};
+export const NAMESPACE: ResourceType<AnyObject> = {
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  plural: 'namespaces',
+};
 
 export type ObjectApi = ReturnType<typeof createHttpObjectApi>;
 
@@ -83,7 +91,7 @@ export function aConfigMap(
   namespace: string,
   name: string,
   data: Readonly<Record<string, string>> = {},
-): KubeObject {
+): AnyObject {
   return { metadata: { name, namespace }, data };
 }
 

@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ReflectorNotification } from '../../src/adapters/controller-runtime/cache/list-watch.ts';
 import type { CachedObject, Change } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import type { AnyLiveObject } from '../support/any-object.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import {
   aConfigMap,
@@ -82,7 +82,7 @@ const textOf = ({ uid, resourceVersion }: Pick<CachedObject<string>, 'uid' | 're
 async function listed(t: TestContext, api: ObjectApi, namespace: string): Promise<Map<string, string>> {
   const page = await api.list(CONFIG_MAP, { namespace, limit: 500 }, t.signal);
   assert.ok(page.kind === 'done' && page.value.continueToken === undefined, JSON.stringify(page));
-  const entry = ({ metadata }: LiveObject): [string, string] => [
+  const entry = ({ metadata }: AnyLiveObject): [string, string] => [
     `${namespace}/${metadata.name}`,
     textOf(metadata),
   ];

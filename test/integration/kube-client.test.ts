@@ -12,10 +12,15 @@ import type { ObjectPage } from '../../src/adapters/kube/object-client-interface
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { itMeetsRecordContract } from '../adapters/controller-runtime/election/record-client-contract.ts';
+import type { AnyObject } from '../support/any-object.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, CONFIG_MAP, credentialsOf, NAMESPACE, setUpRealServer } from './kube-client-fixture.ts';
 
-const STATEFUL_SET: ResourceType = { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' };
+const STATEFUL_SET: ResourceType<AnyObject> = {
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  plural: 'statefulsets',
+};
 const real = setUpRealServer();
 
 function done<T>(outcome: Outcome<T>): T {

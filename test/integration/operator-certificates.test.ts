@@ -4,7 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { dataIn } from '../../src/adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 import { readCertificate } from '../../src/adapters/pki/read-certificate.ts';
@@ -12,6 +11,7 @@ import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { podNameOf } from '../../src/model/member-names-and-urls.ts';
 import { SECRET, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
+import type { AnyLiveObject } from '../support/any-object.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ClusterHandle, conditionOf, createCluster, untilObject } from './cluster-handle.ts';
 import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
@@ -120,9 +120,9 @@ describe('certificates on a real API server', { timeout: 300_000 }, () => {
       'a renewed peer certificate',
       (each) =>
         valueAt(each, 'metadata.name') === 'demo-peer-tls' &&
-        dataIn(each as LiveObject).get('tls.crt') !== before.get('tls.crt'),
+        dataIn(each as AnyLiveObject).get('tls.crt') !== before.get('tls.crt'),
     );
-    const facts = readCertificate(dataIn(renewed as LiveObject).get('tls.crt') ?? '');
+    const facts = readCertificate(dataIn(renewed as AnyLiveObject).get('tls.crt') ?? '');
     assert.ok(facts?.dnsNames.includes(`${podNameOf('demo', 8)}.demo-peer.${namespace}.svc.cluster.local`));
     const set = await testbed.api().read(STATEFUL_SET, { namespace, name: 'demo' }, t.signal);
     assert.equal(set.kind === 'done' && valueAt(set.value, 'spec.replicas'), 1);

@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { ApiRequest, ApiResponse, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../src/api/annotations.ts';
 import { formatRestoreRecord, RESTORES_KEY } from '../../src/model/restore-progress-record.ts';
 import { clusterToBackUp } from '../../src/operator/backup/cluster-to-back-up.ts';
@@ -17,6 +16,7 @@ import { CONFIG_MAP } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
 import { someSettings } from '../resources/resolved-spec-fixture.ts';
 import { anAgentStatus } from '../support/agent-status-fixture.ts';
+import type { AnyLiveObject } from '../support/any-object.ts';
 import { aManualClock } from '../support/manual-clock.ts';
 import { CLUSTER } from '../support/member-view-fixture.ts';
 import { aRow } from '../support/observed-objects-fixture.ts';
@@ -229,7 +229,7 @@ function answered(status: number, body: object): ApiResponse {
   return { kind: 'answered', status, body: JSON.stringify(body) };
 }
 
-function objectsOf(resource: string, situation: Situation): readonly LiveObject[] {
+function objectsOf(resource: string, situation: Situation): readonly AnyLiveObject[] {
   const metadata = { name: 'one', namespace: NAMESPACE, uid: 'one', resourceVersion: '7', generation: 1 };
   switch (resource) {
     case 'etcdbackups':

@@ -3,7 +3,7 @@
  * namespace.
  */
 
-import type { LiveObject, ObjectMeta } from '../../src/adapters/kube/kube-object.ts';
+import type { KubeMetadata } from '../../src/adapters/kube/kubernetes-models.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../src/api/annotations.ts';
 import { type FormationRecord, formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
@@ -19,12 +19,13 @@ import { readCluster } from '../../src/resources/read/parse-cluster-resource.ts'
 import { TLS_ANNOTATION } from '../../src/resources/tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete-annotation.ts';
 import { anySpec } from '../resources/spec-arbitraries.ts';
+import type { AnyLiveObject, AnyObject } from '../support/any-object.ts';
 import fc from '../support/fast-check.ts';
 import { blocked, formed, unformed } from '../support/member-view-fixture.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 
-const NETWORK_POLICY: ResourceType = {
+const NETWORK_POLICY: ResourceType<AnyObject> = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'NetworkPolicy',
   plural: 'networkpolicies',
@@ -34,8 +35,8 @@ const NETWORK_POLICY: ResourceType = {
 export type ClusterObjectSet = {
   readonly namespace: string;
   readonly name: string;
-  readonly cluster: LiveObject;
-  readonly children: readonly (readonly [ResourceType, LiveObject])[];
+  readonly cluster: AnyLiveObject;
+  readonly children: readonly (readonly [ResourceType, AnyLiveObject])[];
 };
 
 const aDay = (day: number): string => `2026-01-0${day}T03:04:05Z`;
@@ -151,7 +152,15 @@ function worldOf(facts: Facts): ClusterObjectSet {
   return { namespace, name, cluster: clusterOf(facts), children: childrenOf(facts) };
 }
 
-function clusterOf({ name, namespace, spec, annotations, isClaimed, isLeaving, status }: Facts): LiveObject {
+function clusterOf({
+  name,
+  namespace,
+  spec,
+  annotations,
+  isClaimed,
+  isLeaving,
+  status,
+}: Facts): AnyLiveObject {
   return {
     metadata: {
       ...metadataOf({ name, namespace }, name, 'cluster'),
@@ -191,7 +200,7 @@ function childrenOf(facts: Facts): ClusterObjectSet['children'] {
   ];
 }
 
-function podOf({ name, namespace, mode, arePodsUp }: Facts, ordinal: number): LiveObject {
+function podOf({ name, namespace, mode, arePodsUp }: Facts, ordinal: number): AnyLiveObject {
   const metadata = metadataOf({ name, namespace }, podNameOf(name, ordinal), `pod-${ordinal}`);
   const labels = {
     ...metadata.labels,
@@ -207,7 +216,7 @@ function podOf({ name, namespace, mode, arePodsUp }: Facts, ordinal: number): Li
   };
 }
 
-function claimOf({ name, namespace, areClaimsOld }: Facts, ordinal: number): LiveObject {
+function claimOf({ name, namespace, areClaimsOld }: Facts, ordinal: number): AnyLiveObject {
   const metadata = metadataOf({ name, namespace }, claimNameOf(name, ordinal), `claim-${ordinal}`);
   return {
     metadata: { ...metadata, creationTimestamp: aDay(areClaimsOld ? 1 : 2) },
@@ -220,7 +229,7 @@ function metadataOf(
   { namespace, name: cluster }: Pick<Facts, 'namespace' | 'name'>,
   name: string,
   uid: string,
-): ObjectMeta & { readonly uid: string; readonly resourceVersion: string } {
+): KubeMetadata & { readonly uid: string; readonly resourceVersion: string } {
   const labels = { [CLUSTER_LABEL]: cluster, 'app.kubernetes.io/managed-by': 'quorate' };
   return { name, namespace, uid, resourceVersion: '7', generation: 1, labels };
 }

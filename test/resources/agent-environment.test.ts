@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
+import type { EnvVar } from '../../src/adapters/kube/kubernetes-models.ts';
 import { readAgentConfig } from '../../src/agent/config.ts';
-import type { EnvironmentVariable } from '../../src/api/types/kubernetes.ts';
 import { peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { agentEnvironment } from '../../src/resources/agent-container.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
@@ -30,7 +30,7 @@ function resolveEnvironment(resolved: ResolvedSpec): Readonly<Record<string, str
   return { ...Object.fromEntries(entries), KUBERNETES_SERVICE_HOST: '10.96.0.1' };
 }
 
-function textOf({ value, valueFrom }: EnvironmentVariable): string | undefined {
+function textOf({ value, valueFrom }: EnvVar): string | undefined {
   if (valueFrom === undefined) {
     return value;
   }
@@ -63,7 +63,7 @@ describe('the agent’s environment', () => {
     );
     assert.deepEqual(etcd.command, ['etcd', `--config-file=${config.gate}`]);
     assert.deepEqual(etcd.lifecycle?.preStop, { httpGet: { path: '/leave', port: config.agentPort } });
-    assert.ok(etcd.volumeMounts.some(({ mountPath }) => mountPath === config.volume));
+    assert.ok(etcd.volumeMounts?.some(({ mountPath }) => mountPath === config.volume));
     assert.equal(config.graceSeconds, 120);
     assert.equal(config.etcdOptions.quotaBackendBytes, 4 * 1024 ** 3);
     assert.deepEqual(config.etcdOptions.extraArgs, { 'log-level': 'warn', 'max-request-bytes': '3145728' });

@@ -1,7 +1,7 @@
 /** Applies objects over plain HTTP as the operator does: with server-side apply and strict field validation. */
 import assert from 'node:assert/strict';
 import type { AppliedObject } from '../../src/resources/applied-object-types.ts';
-import type { PodTemplate } from '../../src/resources/pod-template.ts';
+import type { MemberPodTemplate } from '../../src/resources/pod-template.ts';
 import type { RealApiClient } from '../support/real-api-server-client.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 
@@ -18,7 +18,7 @@ const PLURALS: Readonly<Record<string, string>> = {
 };
 
 type Named = Pick<AppliedObject, 'apiVersion' | 'kind'> & {
-  readonly metadata: { readonly name: string; readonly namespace?: string };
+  readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
 };
 
 /** Returns the API path of `object`. */
@@ -45,7 +45,7 @@ export function podOf(
     readonly ordinal: number;
     readonly hasClaim: boolean;
   },
-  template: PodTemplate,
+  template: MemberPodTemplate,
 ): Named & { readonly spec: unknown } {
   const name = `${of.set}-${of.ordinal}`;
   const claim = { name: 'data', persistentVolumeClaim: { claimName: `data-${name}` } };
@@ -63,7 +63,7 @@ export async function createPod(
   api: RealApiClient,
   namespace: string,
   set: string,
-  template: PodTemplate,
+  template: MemberPodTemplate,
   hasClaim: boolean,
 ): Promise<unknown> {
   const pod = podOf({ namespace, set, ordinal: 0, hasClaim }, template);

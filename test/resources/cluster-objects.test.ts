@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
@@ -13,6 +12,7 @@ import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
+import type { AnyObject } from '../support/any-object.ts';
 import fc from '../support/fast-check.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 import { anyIdentity, anySettings, anySpec } from './spec-arbitraries.ts';
@@ -23,8 +23,8 @@ function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
 
 describe('the objects of a cluster', () => {
   it('have the type that the operator’s client applies', () => {
-    const objects: readonly KubeObject[] = clusterObjects(aResolvedSpec(), aStatefulSetOptions());
-    const set: KubeObject = statefulSet(aResolvedSpec(), aStatefulSetOptions());
+    const objects: readonly AnyObject[] = clusterObjects(aResolvedSpec(), aStatefulSetOptions());
+    const set: AnyObject = statefulSet(aResolvedSpec(), aStatefulSetOptions());
     assert.deepEqual(objects.at(-1), set);
   });
 
@@ -107,7 +107,7 @@ describe('the formation record', () => {
 describe('the agent’s role', () => {
   it('is restricted to named objects, and cannot list or watch', () => {
     const { rules } = agentRole(aResolvedSpec());
-    assert.ok(rules.every(({ resourceNames }) => resourceNames.length > 0));
+    assert.ok(rules.every(({ resourceNames = [] }) => resourceNames.length > 0));
     const verbs = rules.flatMap((rule) => rule.verbs.map((verb) => `${verb} ${rule.resources}`));
     assert.deepEqual(verbs, ['get statefulsets', 'get configmaps', 'update configmaps', 'get pods']);
   });
@@ -115,7 +115,7 @@ describe('the agent’s role', () => {
   it('allows Pod eviction only with scheduled defragmentation and persistent volumes', () => {
     const maintenance = { defrag: { schedule: '@weekly' } };
     const evicts = (spec: EtcdClusterSpec): boolean =>
-      agentRole(aResolvedSpec(spec)).rules.some(({ resources }) => resources.includes('pods/eviction'));
+      agentRole(aResolvedSpec(spec)).rules.some(({ resources }) => resources?.includes('pods/eviction'));
     assert.equal(evicts({ maintenance }), true);
     assert.equal(evicts({}), false);
     assert.equal(evicts({ maintenance, storage: { medium: 'Ephemeral', size: '1Gi' } }), false);
@@ -135,7 +135,7 @@ describe('the Services', () => {
     assert.deepEqual([peers.clusterIP, peers.publishNotReadyAddresses], ['None', true]);
     assert.equal('publishNotReadyAddresses' in clients, false);
     assert.deepEqual(
-      clients.ports.map(({ port }) => port),
+      clients.ports?.map(({ port }) => port),
       [2379],
     );
   });
@@ -161,7 +161,7 @@ describe('the Services', () => {
         },
       }),
     );
-    assert.equal(spec.ports[0]?.nodePort, 32379);
+    assert.equal(spec.ports?.[0]?.nodePort, 32379);
     assert.equal(spec.loadBalancerClass, 'example.com/internal');
     assert.deepEqual(spec.loadBalancerSourceRanges, loadBalancerSourceRanges);
   });
@@ -228,7 +228,7 @@ describe('for any valid spec, the objects', () => {
       const known = new Set([...volumes.map(({ name }) => name), ...claims]);
       const all = [...initContainers, ...containers];
       for (const { volumeMounts, env = [] } of all) {
-        assert.ok(volumeMounts.every(({ name }) => known.has(name)));
+        assert.ok(volumeMounts?.every(({ name }) => known.has(name)));
         assert.equal(new Set(env.map(({ name }) => name)).size, env.length);
       }
       const ports = all.flatMap(({ ports: own = [] }) => own.map(({ containerPort }) => containerPort));

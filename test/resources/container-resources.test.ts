@@ -45,7 +45,7 @@ describe('the resources of the other containers', () => {
     return Object.fromEntries(
       [...initContainers, ...containers]
         .filter(({ name }) => name !== 'etcd')
-        .map(({ name, resources }) => [name, resources.limits]),
+        .map(({ name, resources }) => [name, resources?.limits]),
     );
   };
 

@@ -31,12 +31,12 @@ describe('the probes of etcd', () => {
   });
 
   it('tolerate the defragmentation of 8 GB on a slow disk, at 36 s per GB', () => {
-    const { periodSeconds, timeoutSeconds, failureThreshold } = probesOf('3.6.16').livenessProbe;
+    const { periodSeconds = 0, timeoutSeconds = 0, failureThreshold = 0 } = probesOf('3.6.16').livenessProbe;
     assert.ok(Math.min(periodSeconds, timeoutSeconds) * failureThreshold > 8 * 36);
   });
 
   it('let etcd wait at the gate for at least a year', () => {
-    const { periodSeconds, failureThreshold } = probesOf('3.6.16').startupProbe;
+    const { periodSeconds = 0, failureThreshold = 0 } = probesOf('3.6.16').startupProbe;
     assert.ok(periodSeconds * failureThreshold >= 365 * 24 * 3600);
     assert.ok(failureThreshold < 2 ** 31);
   });

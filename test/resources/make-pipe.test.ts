@@ -14,7 +14,7 @@ const PIPE_CONTAINER = pipeInitContainer(someSettings(), { own: undefined, etcd:
 
 /** Runs the Pod's pipe command with the pipe at `path`. */
 async function makePipe(path: string): Promise<void> {
-  const [program = '', ...args] = PIPE_CONTAINER.command;
+  const [program = '', ...args] = PIPE_CONTAINER.command ?? [];
   await promisify(execFile)(
     program,
     args.map((text) => text.replaceAll(GATE_PATH, path)),

@@ -3,14 +3,15 @@ import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { AGENT_CONTAINER } from '../../src/resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../src/resources/etcd-container.ts';
-import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.ts';
+import type { MemberPodTemplate } from '../../src/resources/pod-template.ts';
+import { podTemplate } from '../../src/resources/pod-template.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 /** If this hash changes, the next operator upgrade restarts every member of every cluster. */
 const GOLDEN_HASH = 'bc1e5417db00b3cf';
 
-function hashOf(template: PodTemplate): string {
+function hashOf(template: MemberPodTemplate): string {
   return createHash('sha256').update(JSON.stringify(template)).digest('hex').slice(0, 16);
 }
 
@@ -76,7 +77,7 @@ describe('the Pod template', () => {
       const { spec } = podTemplate(aResolvedSpec({}, { sidecarMode }));
       assert.equal(spec.automountServiceAccountToken, false);
       const holders = [...spec.initContainers, ...spec.containers].filter(({ volumeMounts }) =>
-        volumeMounts.some(({ name }) => name === 'api-access'),
+        volumeMounts?.some(({ name }) => name === 'api-access'),
       );
       assert.deepEqual(
         holders.map(({ name }) => name),
@@ -87,10 +88,12 @@ describe('the Pod template', () => {
 
   it('mounts the directory of the pipe, never only the pipe', () => {
     const { spec } = podTemplate(aResolvedSpec());
-    const mounts = [...spec.initContainers, ...spec.containers].flatMap(({ volumeMounts }) => volumeMounts);
+    const mounts = [...spec.initContainers, ...spec.containers].flatMap(
+      ({ volumeMounts = [] }) => volumeMounts,
+    );
     const gates = mounts.filter(({ name }) => name === 'gate');
     assert.equal(gates.length, 2);
-    assert.ok(gates.every((mount) => mount.mountPath === '/run/quorate' && !('subPath' in mount)));
+    assert.ok(gates.every((mount) => mount?.mountPath === '/run/quorate' && !('subPath' in mount)));
   });
 
   it('merges the configured security context over the default', () => {

@@ -49,7 +49,7 @@ describe('TLS in the Pods', () => {
     const template = podTemplate(aResolvedSpec(SPEC, {}, {}, TLS));
     const [etcd] = template.spec.containers;
     assert.deepEqual(
-      etcd?.volumeMounts.map(({ name }) => name).filter((name) => name.startsWith('tls-')),
+      etcd?.volumeMounts?.map(({ name }) => name).filter((name) => name.startsWith('tls-')),
       ['tls-client', 'tls-peer'],
     );
     assert.ok(!JSON.stringify(template).includes('demo-ca"'));

@@ -18,7 +18,7 @@ describe('the StatefulSet', () => {
 
   it('is rolled out by the operator, or by Kubernetes if there is no operator', () => {
     const typeFor = (uid: string | undefined): string =>
-      statefulSet(aResolvedSpec({}, {}, { uid }), aStatefulSetOptions()).spec.updateStrategy.type;
+      statefulSet(aResolvedSpec({}, {}, { uid }), aStatefulSetOptions()).spec.updateStrategy?.type;
     assert.deepEqual([typeFor('its-uid'), typeFor(undefined)], ['OnDelete', 'RollingUpdate']);
   });
 

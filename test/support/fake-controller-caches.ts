@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import type { CachedObject, Change } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader } from '../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
@@ -14,6 +13,7 @@ import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/object-names.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import type { AnyLiveObject } from './any-object.ts';
 import { seededRandom } from './test-seed.ts';
 
 const metadataSchema = v.looseObject({
@@ -116,7 +116,7 @@ export function createFakeControllerCaches({
 }: FakeControllerCacheOptions): FakeControllerCaches {
   const follow = <T>(
     type: ResourceType,
-    read: (object: LiveObject, name: string) => T,
+    read: (object: AnyLiveObject, name: string) => T,
   ): Reflector<CacheEntry<T>> =>
     createReflector<CacheEntry<T>>({
       reader,
@@ -175,13 +175,13 @@ function split(key: string): [namespace: string, name: string] {
   return [namespace, name];
 }
 
-function readSet(object: LiveObject, name: string): CachedSet {
+function readSet(object: AnyLiveObject, name: string): CachedSet {
   const { metadata, spec } = v.parse(setSchema, object);
   const hash = createHash('sha256').update(JSON.stringify(spec.template)).digest('hex').slice(0, 10);
   return { metadata, spec, revision: `${name}-${hash}` };
 }
 
-function readPod(object: LiveObject, name: string): CachedPod {
+function readPod(object: AnyLiveObject, name: string): CachedPod {
   const { metadata, spec } = v.parse(podSchema, object);
   const { containers, initContainers } = v.parse(templateSchema.entries.spec, spec);
   const images = (list: readonly Image[]): readonly Image[] =>
@@ -196,7 +196,7 @@ function readPod(object: LiveObject, name: string): CachedPod {
   };
 }
 
-function readClaim(object: LiveObject): CachedClaim {
+function readClaim(object: AnyLiveObject): CachedClaim {
   const { metadata, spec, status } = v.parse(claimSchema, object);
   return {
     metadata,
@@ -207,7 +207,7 @@ function readClaim(object: LiveObject): CachedClaim {
 }
 
 /** Returns undefined for other ConfigMaps and for an invalid record. */
-function readRecord(object: LiveObject): CachedRecord | undefined {
+function readRecord(object: AnyLiveObject): CachedRecord | undefined {
   const parsed = v.safeParse(recordSchema, object);
   const record = parsed.success ? parseFormationRecord(parsed.output.data.record) : undefined;
   return !parsed.success || record === undefined || 'invalid' in record

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TestContext } from 'node:test';
 import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts';
-import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
+import type { AnyObject } from './any-object.ts';
 import { serveHttp } from './http-origin.ts';
 
 /** A request to the scripted server. It gets no response until the test sends one. */
@@ -98,14 +98,14 @@ export function aLiveObject(
   name: string,
   resourceVersion: number | string,
   more: { readonly uid?: string; readonly namespace?: string; readonly fields?: object } = {},
-): KubeObject {
+): AnyObject {
   const { uid = `uid-${name}`, namespace = 'ns', fields = {} } = more;
   return { metadata: { name, namespace, uid, resourceVersion: String(resourceVersion) }, ...fields };
 }
 
 /** Returns a page of a list (meta/v1 ListMeta and items). */
 export function aPage(
-  items: readonly KubeObject[],
+  items: readonly AnyObject[],
   resourceVersion: number | string,
   continueToken?: string,
 ): object {

@@ -1,5 +1,4 @@
 import type { Failure, Outcome } from '../../src/adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type {
   ObjectDryRunner,
   ObjectReader,
@@ -8,6 +7,7 @@ import type {
   WatchEvent,
 } from '../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
+import type { AnyModel } from './any-object.ts';
 
 export type ObjectApi = ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
 
@@ -79,9 +79,9 @@ export function watchApi(api: ObjectApi): WatchedApi {
   const one =
     <A extends readonly unknown[]>(
       verb: ApiCall['verb'],
-      send: (type: ResourceType, ...rest: A) => Promise<Outcome<LiveObject>>,
+      send: (type: ResourceType, ...rest: A) => Promise<Outcome<AnyModel>>,
     ) =>
-    (type: ResourceType, ...rest: A): Promise<Outcome<LiveObject>> =>
+    (type: ResourceType, ...rest: A): Promise<Outcome<AnyModel>> =>
       pass(callOf(verb, type, rest[0]), () => send(type, ...rest));
   const watched: WatchedApi = {
     calls,

@@ -71,7 +71,7 @@ export function s3ErrorOf(error: unknown, settings: S3Settings, name: string, is
     status: statusOf(error),
     bucket,
     isBucketCall,
-    body: Object(error).$responseBodyText,
+    body: error instanceof Error && '$responseBodyText' in error ? error.$responseBodyText : undefined,
     byErrorName: special === undefined ? BY_ERROR_NAME : { [errorName]: special },
   });
 }

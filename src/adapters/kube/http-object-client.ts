@@ -1,7 +1,8 @@
 import * as v from 'valibot';
 import { type Outcome, outcomeOf } from './api-call-outcome.ts';
 import type { ApiRequest, ApiTransport } from './api-transport.ts';
-import { isLiveObject, type KubeObject, type LiveObject } from './kube-object.ts';
+import { isLiveObject } from './kube-object.ts';
+import type { KubeObject, LiveObject } from './kubernetes-models.ts';
 import type {
   ObjectDryRunner,
   ObjectName,
@@ -9,6 +10,7 @@ import type {
   ObjectReader,
   ObjectScope,
   ObjectWriter,
+  PageQuery,
   PodEvictor,
   RecordClient,
   RemoveOptions,
@@ -38,16 +40,19 @@ export function createHttpObjectApi(
   options: HttpObjectApiOptions,
 ): ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner & PodEvictor {
   const { transport } = options;
-  const send = async (call: Call, signal: AbortSignal): Promise<Outcome<LiveObject>> =>
-    outcomeOf(await transport.exchange(requestOf(call), signal), liveObjectOf);
+  const send = async <T extends KubeObject>(
+    call: Call,
+    signal: AbortSignal,
+  ): Promise<Outcome<LiveObject<T>>> =>
+    outcomeOf(await transport.exchange(requestOf(call), signal), liveObjectOf<T>);
   const manager = { fieldManager: options.fieldManager };
-  const apply = (
-    type: ResourceType,
+  const apply = <T extends KubeObject>(
+    type: ResourceType<T>,
     object: KubeObject,
     place: ResourceLocation,
     signal: AbortSignal,
     fieldManager = options.fieldManager,
-  ): Promise<Outcome<LiveObject>> => {
+  ): Promise<Outcome<LiveObject<T>>> => {
     // `force` is safe, because the operator applies only fields that it alone should manage.
     const query = { fieldManager, force: 'true' };
     const call = { method: 'PATCH', contentType: 'application/apply-patch+yaml' } as const;
@@ -63,12 +68,12 @@ export function createHttpObjectApi(
   };
   return {
     read: (type, name, signal) => send({ method: 'GET', path: pathOf(type, name) }, signal),
-    list: async (type, query, signal) => {
+    list: async <T extends KubeObject>(type: ResourceType<T>, query: PageQuery, signal: AbortSignal) => {
       const { limit, continueToken, ...scope } = query;
       const page = { ...selection(scope), limit: String(limit), continue: continueToken };
       const path = pathOf(type, { namespace: scope.namespace }, page);
       const bounds = { timeoutMs: LIST_TIMEOUT_MS, bodyBytesMax: PAGE_BYTES_MAX };
-      return outcomeOf(await transport.exchange({ method: 'GET', path, ...bounds }, signal), pageOf);
+      return outcomeOf(await transport.exchange({ method: 'GET', path, ...bounds }, signal), pageOf<T>);
     },
     watch: (type, query, signal) => {
       const path = watchPathOf(type, query);
@@ -201,8 +206,8 @@ function eviction(metadata: ObjectName, uid: string): string {
   return JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata, deleteOptions });
 }
 
-function liveObjectOf(json: unknown): LiveObject | undefined {
-  return isLiveObject(json) ? json : undefined;
+function liveObjectOf<T extends KubeObject>(json: unknown): LiveObject<T> | undefined {
+  return isLiveObject<T>(json) ? json : undefined;
 }
 
 const pageSchema = v.object({
@@ -210,14 +215,14 @@ const pageSchema = v.object({
   items: v.nullish(v.array(v.unknown()), []),
 });
 
-function pageOf(json: unknown): ObjectPage | undefined {
+function pageOf<T extends KubeObject>(json: unknown): ObjectPage<T> | undefined {
   const parsed = v.safeParse(pageSchema, json);
   if (!parsed.success) {
     return undefined;
   }
   const { metadata, items } = parsed.output;
   const token = metadata.continue === '' ? undefined : metadata.continue;
-  return items.every(isLiveObject)
+  return items.every(isLiveObject<T>)
     ? { items, resourceVersion: metadata.resourceVersion, continueToken: token }
     : undefined;
 }

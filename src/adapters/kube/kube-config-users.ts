@@ -81,7 +81,7 @@ function userInfoOf(server: string): string | undefined {
 }
 
 function authorizationIn({ headers, auth }: RequestOptions): string | undefined {
-  const bearer: unknown = Object(headers).Authorization;
+  const bearer = headers && 'Authorization' in headers ? headers.Authorization : undefined;
   // A token file may end with a newline, which a header must not contain.
   if (typeof bearer === 'string') {
     return bearer.trim();

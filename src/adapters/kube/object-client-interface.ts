@@ -1,7 +1,7 @@
 /** The Kubernetes API calls that the operator uses. Every call has a timeout and a size limit, and none throws. */
 
 import type { Failure, Outcome } from './api-call-outcome.ts';
-import type { KubeObject, LiveObject } from './kube-object.ts';
+import type { KubeObject, LiveObject, PartialObject } from './kubernetes-models.ts';
 import type { ResourceType } from './resource-type.ts';
 
 /** Identifies one object. Cluster-scoped objects have no namespace. */
@@ -24,8 +24,8 @@ export type PageQuery = ObjectScope & {
   readonly continueToken?: string | undefined;
 };
 
-export type ObjectPage = {
-  readonly items: readonly LiveObject[];
+export type ObjectPage<T extends KubeObject = KubeObject> = {
+  readonly items: readonly LiveObject<T>[];
   /** The resourceVersion of the entire list, as of the first page. */
   readonly resourceVersion: string;
   /** Undefined on the last page. */
@@ -58,9 +58,17 @@ export type WatchEnd =
   | Failure;
 
 export type ObjectReader = {
-  read(type: ResourceType, name: ObjectName, signal: AbortSignal): Promise<Outcome<LiveObject>>;
+  read<T extends KubeObject>(
+    type: ResourceType<T>,
+    name: ObjectName,
+    signal: AbortSignal,
+  ): Promise<Outcome<LiveObject<T>>>;
   /** Reads one page of the current objects with a consistent read, not from a stale cache of the server. */
-  list(type: ResourceType, query: PageQuery, signal: AbortSignal): Promise<Outcome<ObjectPage>>;
+  list<T extends KubeObject>(
+    type: ResourceType<T>,
+    query: PageQuery,
+    signal: AbortSignal,
+  ): Promise<Outcome<ObjectPage<T>>>;
   watch(type: ResourceType, query: WatchQuery, signal: AbortSignal): AsyncIterable<WatchEvent>;
 };
 
@@ -78,19 +86,19 @@ export type ObjectWriter = {
    * omits are removed; fields of other managers are taken over. The object must have an apiVersion, a kind, a name and
    * a namespace. `owner` selects another field manager, which leaves the fields of the default manager in place.
    */
-  apply(
-    type: ResourceType,
-    object: KubeObject,
+  apply<T extends KubeObject>(
+    type: ResourceType<T>,
+    object: NoInfer<PartialObject<T>>,
     signal: AbortSignal,
     owner?: string,
-  ): Promise<Outcome<LiveObject>>;
+  ): Promise<Outcome<LiveObject<T>>>;
   /** Like `apply`, for the status subresource. Returns `not-found` if the object is gone. */
-  applyStatus(
-    type: ResourceType,
-    object: KubeObject,
+  applyStatus<T extends KubeObject>(
+    type: ResourceType<T>,
+    object: NoInfer<PartialObject<T>>,
     signal: AbortSignal,
     owner?: string,
-  ): Promise<Outcome<LiveObject>>;
+  ): Promise<Outcome<LiveObject<T>>>;
   /**
    * Removes one finalizer, whichever field manager owns it. Server-side apply could not remove a finalizer from an
    * object that a backup tool re-created. `conflict` means that `object` is out of date.
@@ -120,14 +128,30 @@ export type PodEvictor = {
 
 export type ObjectDryRunner = {
   /** Checks whether `create` would succeed. Schema validation, quotas and admission run, but nothing is stored. */
-  dryRunCreate(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<'accepted'>>;
+  dryRunCreate<T extends KubeObject>(
+    type: ResourceType<T>,
+    object: NoInfer<T>,
+    signal: AbortSignal,
+  ): Promise<Outcome<'accepted'>>;
 };
 
 /** A client for small objects that are replaced entirely on each write, such as Leases and Events. */
 export type RecordClient = {
-  read(type: ResourceType, name: ObjectName, signal: AbortSignal): Promise<Outcome<LiveObject>>;
+  read<T extends KubeObject>(
+    type: ResourceType<T>,
+    name: ObjectName,
+    signal: AbortSignal,
+  ): Promise<Outcome<LiveObject<T>>>;
   /** Returns `conflict` with reason `AlreadyExists` if the name is taken. */
-  create(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<LiveObject>>;
+  create<T extends KubeObject>(
+    type: ResourceType<T>,
+    object: NoInfer<T>,
+    signal: AbortSignal,
+  ): Promise<Outcome<LiveObject<T>>>;
   /** Replaces the object. Returns `conflict` if `object` has an outdated resourceVersion. */
-  update(type: ResourceType, object: KubeObject, signal: AbortSignal): Promise<Outcome<LiveObject>>;
+  update<T extends KubeObject>(
+    type: ResourceType<T>,
+    object: NoInfer<T>,
+    signal: AbortSignal,
+  ): Promise<Outcome<LiveObject<T>>>;
 };

@@ -1,13 +1,17 @@
+import type { KubeObject, Lease, Pod } from './kubernetes-models.ts';
+
 /** A kind of object and its API path. */
-export type ResourceType = {
+export type ResourceType<T extends KubeObject = KubeObject> = {
   /** `v1` for the core group, otherwise group and version, such as `apps/v1`. */
   readonly apiVersion: string;
   readonly kind: string;
   /** The name in the path, such as `statefulsets`. */
   readonly plural: string;
+  /** Never set. It gives the API calls the type of the objects. */
+  readonly model?: T;
 };
 
-export const POD: ResourceType = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
+export const POD: ResourceType<Pod> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
 
 /**
  * Identifies an object or a collection. Without a namespace, it is cluster-wide; without a name, it is the collection.
@@ -50,4 +54,8 @@ export function pluralInPath(path: string): string | undefined {
 }
 
 /** Used in the same way as by client-go's leader election (client-go 0.35: resourcelock/leaselock.go). */
-export const LEASE: ResourceType = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases' };
+export const LEASE: ResourceType<Lease> = {
+  apiVersion: 'coordination.k8s.io/v1',
+  kind: 'Lease',
+  plural: 'leases',
+};

@@ -1,7 +1,9 @@
 import * as v from 'valibot';
 import { explanationIn, failureOf } from '../../adapters/kube/api-call-outcome.ts';
 import type { ApiResponse } from '../../adapters/kube/api-transport.ts';
+import type { ConfigMap, Namespace, Pod, StatefulSet } from '../../adapters/kube/kubernetes-models.ts';
 import { REFUSING_CONNECTIONS } from '../../adapters/kube/node-http-sender.ts';
+import { schemaFor } from '../../adapters/kube/object-schema.ts';
 import { formatFormationRecord, type VersionedRecord } from '../../model/cluster-formation-record.ts';
 import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-at-startup.ts';
 import { parseFormationData } from '../../model/formation-config-map.ts';
@@ -17,20 +19,26 @@ type HttpClusterApiOptions = ApiCallsDeps & {
   readonly recordConfigMap: string;
 };
 
-const statefulSetSchema = v.object({
-  metadata: v.object({
-    uid: v.string(),
-    deletionTimestamp: v.optional(v.string()),
-    annotations: v.optional(v.record(v.string(), v.string()), {}),
+const statefulSetSchema = schemaFor<StatefulSet>()(
+  v.object({
+    metadata: v.object({
+      uid: v.string(),
+      deletionTimestamp: v.optional(v.string()),
+      annotations: v.optional(v.record(v.string(), v.string()), {}),
+    }),
+    spec: v.object({ replicas: v.optional(v.pipe(v.number(), v.integer(), v.minValue(0)), 1) }),
+    status: v.optional(v.object({ readyReplicas: v.optional(v.number(), 0) }), {}),
   }),
-  spec: v.object({ replicas: v.optional(v.pipe(v.number(), v.integer(), v.minValue(0)), 1) }),
-  status: v.optional(v.object({ readyReplicas: v.optional(v.number(), 0) }), {}),
-});
-const namespaceSchema = v.object({ metadata: v.object({ deletionTimestamp: v.optional(v.string()) }) });
-const anyMapSchema = v.looseObject({
-  metadata: v.looseObject({ resourceVersion: v.string() }),
-  data: v.optional(v.record(v.string(), v.string()), {}),
-});
+);
+const namespaceSchema = schemaFor<Namespace>()(
+  v.object({ metadata: v.object({ deletionTimestamp: v.optional(v.string()) }) }),
+);
+const anyMapSchema = schemaFor<ConfigMap>()(
+  v.looseObject({
+    metadata: v.looseObject({ resourceVersion: v.string() }),
+    data: v.optional(v.record(v.string(), v.string()), {}),
+  }),
+);
 /** The names of the containers in all quorate manifests. */
 const [ETCD_CONTAINER, AGENT_CONTAINER] = ['etcd', 'agent'];
 const containerSchema = v.object({
@@ -49,18 +57,20 @@ const containerSchema = v.object({
   ),
 });
 const namesSchema = v.optional(v.array(v.object({ name: v.string() })), []);
-const podSchema = v.object({
-  metadata: v.object({ uid: v.string(), deletionTimestamp: v.optional(v.string()) }),
-  spec: v.optional(v.object({ containers: namesSchema, initContainers: namesSchema }), {}),
-  status: v.optional(
-    v.object({
-      phase: v.optional(v.string(), ''),
-      podIP: v.optional(v.string(), ''),
-      // Termination states are optional information. A parse failure here must not discard the rest of the Pod.
-      containerStatuses: v.optional(v.fallback(v.array(containerSchema), []), []),
-    }),
-  ),
-});
+const podSchema = schemaFor<Pod>()(
+  v.object({
+    metadata: v.object({ uid: v.string(), deletionTimestamp: v.optional(v.string()) }),
+    spec: v.optional(v.object({ containers: namesSchema, initContainers: namesSchema }), {}),
+    status: v.optional(
+      v.object({
+        phase: v.optional(v.string(), ''),
+        podIP: v.optional(v.string(), ''),
+        // Termination states are optional information. A parse failure here must not discard the rest of the Pod.
+        containerStatuses: v.optional(v.fallback(v.array(containerSchema), []), []),
+      }),
+    ),
+  }),
+);
 
 /** Messages of admission webhooks can be of any length. */
 const REJECTION_CHARS_MAX = 300;

@@ -1,6 +1,7 @@
 /** Reads the password with which an agent of the etcd chart calls members that do not accept its certificate. */
 
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
+import type { KubeObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { passwordIn } from '../../cluster/auth/passwords.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
@@ -17,7 +18,7 @@ export async function readRootPassword(config: PasswordLoopDeps['config']): Prom
   const { cluster, namespace } = config.names;
   const { api, transport } = openObjectApi(config);
   const signal = AbortSignal.timeout(READ_MS_MAX);
-  const read = async (type: ResourceType, name: string) =>
+  const read = async <T extends KubeObject>(type: ResourceType<T>, name: string) =>
     valueOrRetry(`${type.kind} ${name}`, await api.read(type, { namespace, name }, signal));
   try {
     const source = readChartAnnotation(await read(STATEFUL_SET, cluster))?.desiredPassword ?? undefined;

@@ -6,7 +6,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
 import { failureText, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
-import { dataIn, type KubeObject, type LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { KubeObject, LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../adapters/kube/resource-type.ts';
 import { AuthCache } from '../../cluster/auth/auth-cache.ts';
@@ -108,7 +109,7 @@ export class RootPasswordSync {
 
   async #readPassword(
     { desiredPassword }: ChartAnnotation,
-    copy: LiveObject | undefined,
+    copy: LiveObject<Secret> | undefined,
     published: string | undefined,
     signal: AbortSignal,
   ): Promise<string | undefined> {
@@ -201,12 +202,16 @@ export class RootPasswordSync {
     return undefined;
   }
 
-  async #read(type: ResourceType, name: string, signal: AbortSignal): Promise<LiveObject | undefined> {
+  async #read<T extends KubeObject>(
+    type: ResourceType<T>,
+    name: string,
+    signal: AbortSignal,
+  ): Promise<LiveObject<T> | undefined> {
     const { api, namespace } = this.#deps;
     return valueOrRetry(`${type.kind} ${name}`, await api.read(type, { namespace, name }, signal));
   }
 
-  async #update(before: LiveObject, after: KubeObject, signal: AbortSignal): Promise<LiveObject> {
+  async #update(before: LiveObject<Secret>, after: Secret, signal: AbortSignal): Promise<LiveObject<Secret>> {
     if (isDeepStrictEqual({ data: {}, ...before }, after)) {
       return before;
     }
@@ -220,11 +225,11 @@ export class RootPasswordSync {
 
 /** Replaces every earlier password in the release's own Secret, because later values can make that Secret the source. */
 function withCurrentPassword(
-  copy: LiveObject,
+  copy: LiveObject<Secret>,
   { rootPasswordSecret, desiredPassword }: ChartAnnotation,
   password: string,
   retired: string | undefined,
-): KubeObject {
+): Secret {
   const isSource = desiredPassword?.name === copy.metadata.name;
   const stale = [...dataIn(copy)].filter(
     ([key, value]) => value === retired || (key === ROOT_PASSWORD_KEY && !isSource),

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 
 /** Why a user's password cannot be used. The message is a clause. */
@@ -29,7 +29,7 @@ export function newPassword(): string {
 
 /** Returns the password as it is stored, including any trailing newline unless `normalize` removes that. */
 export function passwordIn(
-  secret: LiveObject | undefined,
+  secret: LiveObject<Secret> | undefined,
   what: string,
   key = PASSWORD_KEY,
   normalize = (stored: string): string => stored,

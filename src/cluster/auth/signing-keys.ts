@@ -1,7 +1,7 @@
 /** Generates and checks the keys that sign JWTs. With an unusable key, etcd exits at startup or cannot issue tokens. */
 
 import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes } from 'node:crypto';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import type { SigningKey } from '../../resources/token-signing-key.ts';
 
@@ -33,10 +33,10 @@ export function newSigningKey(signMethod: string): string {
 
 /** Returns why etcd cannot sign tokens with the key in `secret`, and what to do. Returns undefined if it can. */
 export function signingKeyProblem(
-  secret: LiveObject | undefined,
+  secret: LiveObject<Secret> | undefined,
   { name, key, signMethod }: SigningKey,
 ): Problem<'SecretMissing' | 'SigningKeyUnusable'> | undefined {
-  const stored: unknown = Object(secret?.['data'])[key];
+  const stored: unknown = secret?.data?.[key];
   const remedy = `Store a key for ${signMethod} in its entry ${key}, such as the output of \`${commandFor(signMethod)}\`.`;
   if (typeof stored !== 'string' || stored === '') {
     const fault = secret === undefined ? 'does not exist' : `has no entry ${key}`;

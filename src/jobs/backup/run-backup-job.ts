@@ -2,11 +2,12 @@
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { BackupReason } from '../../api/backup-reasons.ts';
+import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { EtcdBackup, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { isBackupObject } from '../../backup-catalog/list-histories.ts';
 import { type ManifestCache, readUnscheduledBackups } from '../../backup-catalog/list-stored-backups.ts';
@@ -194,7 +195,7 @@ async function beginRun(
   }
   const { namespace } = backup;
   const name = runNameOf(job);
-  const object = {
+  const object: CustomObject<EtcdBackup> = {
     apiVersion: ETCD_BACKUP.apiVersion,
     kind: ETCD_BACKUP.kind,
     metadata: {

@@ -1,7 +1,7 @@
 /** Besides the data, backup Pods store the spec and the Secrets of their cluster, and report a takeover mark. */
 
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { KubeObject, LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus, StoredSpecStatus } from '../../api/types/etcd-backup.ts';
@@ -138,7 +138,7 @@ export class ClusterSync {
       const { id, keys } = wanted;
       for (const each of possibleNamesOf(wanted)) {
         const secret = await this.#read(SECRET, each);
-        const data = Object.entries<string>(Object(secret?.['data'])).filter(
+        const data = Object.entries<string>(secret?.data ?? {}).filter(
           ([key]) => keys?.includes(key) ?? true,
         );
         if (
@@ -165,7 +165,7 @@ export class ClusterSync {
     return readCluster(cluster);
   }
 
-  async #read(type: ResourceType, name: string): Promise<LiveObject | undefined> {
+  async #read<T extends KubeObject>(type: ResourceType<T>, name: string): Promise<LiveObject<T> | undefined> {
     const { status, config, signal } = this.#deps;
     const outcome = await status.api.read(type, { namespace: config.backup.namespace, name }, signal);
     if (outcome.kind !== 'done' && outcome.kind !== 'not-found') {

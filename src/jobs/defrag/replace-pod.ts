@@ -1,9 +1,7 @@
-import * as v from 'valibot';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Pod } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 
 type PodReplacement =
@@ -49,7 +47,6 @@ export async function replacePod(
   return { kind: 'not-ready', why: `the new Pod ${pod.name} is not ready` };
 }
 
-function isReady({ status }: LiveObject): boolean {
-  const { conditions } = v.parse(maybe(podStatusSchema), status) ?? {};
-  return conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
+function isReady({ status }: LiveObject<Pod>): boolean {
+  return status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
 }

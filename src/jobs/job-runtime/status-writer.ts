@@ -6,6 +6,7 @@ import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
 import type { ObjectName, ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import type { UncheckedObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP_SCHEMA } from '../../api/generated/etcd-backup-schema.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
@@ -23,7 +24,7 @@ const RETRY_MS = 5_000;
 
 type StatusWriterDeps = {
   readonly api: Pick<ObjectWriter, 'applyStatus'>;
-  readonly type: ResourceType;
+  readonly type: ResourceType<UncheckedObject>;
   readonly object: { readonly name: string; readonly namespace: string; readonly uid: string };
   readonly logger: Logger;
 };
@@ -119,5 +120,5 @@ export async function readBackupStatus(
   if (found.kind !== 'done') {
     throw new Error(`failed to read the EtcdBackup ${name}: ${failureText(found)}`);
   }
-  return pickValidFields(ETCD_BACKUP_SCHEMA, 'status', found.value['status']).fields as EtcdBackupStatus;
+  return pickValidFields(ETCD_BACKUP_SCHEMA, 'status', found.value.status).fields as EtcdBackupStatus;
 }

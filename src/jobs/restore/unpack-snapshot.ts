@@ -49,7 +49,9 @@ export async function unpackSnapshot(bytes: ByteStream, target: Target, signal: 
   if (isPacked) {
     await writeLimited(UNPACKERS[format](packed, target.title), target, signal).catch((error: unknown) => {
       const isOwn =
-        error instanceof SnapshotFileError || signal.aborted || Object(error)['syscall'] !== undefined;
+        error instanceof SnapshotFileError ||
+        signal.aborted ||
+        (error instanceof Error && 'syscall' in error);
       throw isOwn
         ? error
         : new BackupDamagedError(`${target.title} is a damaged ${format} file (${errorText(error)})`);

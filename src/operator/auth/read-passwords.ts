@@ -1,6 +1,6 @@
 /** Reads the passwords of a cluster's users from Secrets, each of which is fetched by name. */
 
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { AuthSpec } from '../../api/types/security-spec.ts';
 import type { PasswordProblem, Passwords } from '../../cluster/auth/passwords.ts';
@@ -80,8 +80,8 @@ async function readAll(
   namespace: string,
   names: ReadonlySet<string>,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, LiveObject | undefined>> {
-  const found = new Map<string, LiveObject | undefined>();
+): Promise<ReadonlyMap<string, LiveObject<Secret> | undefined>> {
+  const found = new Map<string, LiveObject<Secret> | undefined>();
   const waiting = [...names];
   while (waiting.length > 0) {
     await Promise.all(

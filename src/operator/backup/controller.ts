@@ -3,7 +3,7 @@
 import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../adapters/controller-runtime/cache/reflector.ts';
 import { createWorkQueue, type WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { POD, type ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';

@@ -4,10 +4,12 @@
  */
 
 import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader, RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import { SAFETY_BACKUP_ANNOTATION } from '../../resources/backup/backup-job-config.ts';
 import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -60,7 +62,7 @@ export async function ensureSafetyBackup(
     return template;
   }
   const { apiVersion, kind } = ETCD_BACKUP;
-  const object = {
+  const object: CustomObject<EtcdBackup> = {
     apiVersion,
     kind,
     metadata: {

@@ -1,14 +1,20 @@
 /** Reads the state of backup and restore Jobs, their Pods and archive Deployments, and the parts that are cached. */
 
 import * as v from 'valibot';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type {
+  ContainerState,
+  Deployment,
+  Job,
+  LiveObject,
+  Pod,
+} from '../../adapters/kube/kubernetes-models.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/schedule-workloads.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
+import { findPodProblem } from '../../resources/read/why-pod-is-not-running.ts';
 import { type VersionMark, versionMarkOf } from '../objects/skip-unchanged-applies.ts';
 
 type CachedObject = {
@@ -64,7 +70,7 @@ function identityOf({ metadata }: LiveObject, clusterLabel: string): CachedObjec
   };
 }
 
-export function readJob(object: LiveObject): CachedJob {
+export function readJob(object: LiveObject<Job>): CachedJob {
   const { annotations, ownerReferences: [owner] = [] } = object.metadata;
   return {
     ...identityOf(object, CLUSTER_LABEL),
@@ -76,32 +82,16 @@ export function readJob(object: LiveObject): CachedJob {
   };
 }
 
-export function readDeployment(object: LiveObject): CachedDeployment {
+export function readDeployment(object: LiveObject<Deployment>): CachedDeployment {
   const cluster = object.metadata.labels?.[CLUSTER_LABEL] ?? '';
   return {
     ...versionMarkOf(object),
     namespace: object.metadata.namespace ?? '',
     cluster,
-    failure: trueConditionOf(object, 'ReplicaFailure')?.message ?? undefined,
+    failure: trueConditionOf(object, 'ReplicaFailure')?.message,
   };
 }
 
-const text = maybe(v.string());
-const stateSchema = maybe(
-  v.object({
-    terminated: maybe(v.object({ exitCode: v.number(), reason: text, message: text, finishedAt: text })),
-  }),
-);
-const podSchema = v.object({
-  spec: maybe(v.object({ volumes: maybe(v.array(v.object({ ephemeral: v.optional(v.unknown()) }))) })),
-  status: maybe(
-    v.object({
-      containerStatuses: maybe(
-        v.array(v.object({ name: v.string(), state: stateSchema, lastState: stateSchema })),
-      ),
-    }),
-  ),
-});
 const reportSchema = v.pipe(
   v.string(),
   v.parseJson(),
@@ -111,13 +101,10 @@ const reportSchema = v.pipe(
   }),
 );
 
-export function readJobPod(object: LiveObject): CachedJobPod {
+export function readJobPod(object: LiveObject<Pod>): CachedJobPod {
   const { labels = {}, ownerReferences, deletionTimestamp } = object.metadata;
-  const { spec, status: containers } = v.parse(podSchema, { spec: object['spec'], status: object['status'] });
-  const main = containers?.containerStatuses?.find(
-    (each) => each.name === labels['app.kubernetes.io/component'],
-  );
-  const status = statusOfPod(object);
+  const { spec, status } = object;
+  const main = status?.containerStatuses?.find((each) => each.name === labels['app.kubernetes.io/component']);
   const job = ownerReferences?.find(({ kind }) => kind === JOB.kind);
   return {
     ...identityOf(object, TARGET_CLUSTER_LABEL),
@@ -132,7 +119,7 @@ export function readJobPod(object: LiveObject): CachedJobPod {
   };
 }
 
-function exitOf(state: v.InferOutput<typeof stateSchema>): Exit | undefined {
+function exitOf(state: ContainerState | undefined): Exit | undefined {
   if (state?.terminated == null) {
     return undefined;
   }
@@ -152,46 +139,27 @@ function exitOf(state: v.InferOutput<typeof stateSchema>): Exit | undefined {
   };
 }
 
-const jobSchema = v.object({
-  status: maybe(
-    v.object({
-      conditions: maybe(
-        v.array(v.object({ type: v.string(), status: v.string(), message: maybe(v.string()) })),
-      ),
-    }),
-  ),
-});
-const podWithStatusSchema = v.object({ status: maybe(podStatusSchema) });
-
 /** Returns why the Job failed, once Kubernetes has stopped retrying it (batch/v1 JobCondition). */
-export function failureOf(job: unknown): string | undefined {
+export function failureOf(job: Job): string | undefined {
   const failed = trueConditionOf(job, 'Failed');
   return failed === undefined ? undefined : (failed.message ?? 'Kubernetes reported no reason');
 }
 
-export function isComplete(job: unknown): boolean {
+export function isComplete(job: Job): boolean {
   return trueConditionOf(job, 'Complete') !== undefined;
 }
 
-function trueConditionOf(job: unknown, conditionType: string) {
-  const parsed = v.safeParse(jobSchema, job);
-  const conditions = parsed.success ? parsed.output.status?.conditions : undefined;
-  return conditions?.find(({ type, status }) => type === conditionType && status === 'True');
+function trueConditionOf({ status }: Job | Deployment, type: string) {
+  return status?.conditions?.find((condition) => condition.type === type && condition.status === 'True');
 }
 
 /** Returns why a Pod cannot run. Failed Pods are skipped, because they report their own error and are replaced. */
-export function obstacleIn(pods: readonly unknown[]): string | undefined {
-  for (const pod of pods) {
-    const status = statusOfPod(pod);
+export function obstacleIn(pods: readonly Pod[]): string | undefined {
+  for (const { status } of pods) {
     const problem = status == null || status.phase === 'Failed' ? undefined : findPodProblem(status);
     if (problem !== undefined) {
       return `${problem.reason}: ${problem.message}`;
     }
   }
   return undefined;
-}
-
-export function statusOfPod(pod: unknown): v.InferOutput<typeof podWithStatusSchema>['status'] {
-  const parsed = v.safeParse(podWithStatusSchema, pod);
-  return parsed.success ? parsed.output.status : undefined;
 }

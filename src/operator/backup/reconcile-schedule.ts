@@ -4,7 +4,9 @@ import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
+import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
@@ -218,7 +220,7 @@ async function expireArchiveStatus(
   const { lagSeconds: _lag, ...archive } = status.archive ?? {};
   const stopped = stampCondition(backup, { type: 'Archiving', status: 'False', ...verdict }, nowMs);
   const expired = { archive, conditions: [stopped] };
-  const object = {
+  const object: CustomObject<EtcdBackup> = {
     metadata: { name, namespace, uid, resourceVersion },
     ...(spec.continuous === undefined ? {} : { status: expired }),
   };

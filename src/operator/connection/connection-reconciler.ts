@@ -111,7 +111,7 @@ async function writeConnectionSecrets(
     };
     const desired = connectionSecret(metadataOf(secret), connection, settings?.keys);
     const before = await secrets.read(secret, signal);
-    if (!isDeepStrictEqual(before?.['data'], desired['data'])) {
+    if (!isDeepStrictEqual(before?.data, desired.data)) {
       await secrets.write(before, desired, signal);
     }
   }

@@ -1,5 +1,5 @@
 import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
@@ -37,7 +37,7 @@ export async function readSecret(
   secrets: Pick<RecordClient, 'read'>,
   name: { readonly namespace: string; readonly name: string },
   signal: AbortSignal,
-): Promise<LiveObject | undefined> {
+): Promise<LiveObject<Secret> | undefined> {
   const outcome = await secrets.read(SECRET, name, signal);
   if (outcome.kind !== 'done' && outcome.kind !== 'not-found') {
     throw new SecretsError(secretsFailureOf(outcome));
@@ -65,7 +65,7 @@ export class ClusterSecrets {
    * The Secrets of a deleted cluster with the same name, indexed by default name. The garbage collector is about to
    * remove them.
    */
-  readonly #leftOver = new Map<string, LiveObject>();
+  readonly #leftOver = new Map<string, LiveObject<Secret>>();
 
   constructor(secrets: RecordClient, cluster: SecretsOwner) {
     this.#secrets = secrets;
@@ -76,7 +76,7 @@ export class ClusterSecrets {
    * Reads the cluster's Secret with the default name `name`. Returns undefined if it does not exist. @throws
    * SecretsError
    */
-  async read(name: string, signal: AbortSignal): Promise<LiveObject | undefined> {
+  async read(name: string, signal: AbortSignal): Promise<LiveObject<Secret> | undefined> {
     const { namespace, name: cluster } = this.#cluster;
     const atDefaultName = await readSecret(this.#secrets, { namespace, name }, signal);
     if (atDefaultName !== undefined && isManagedForCluster(atDefaultName, cluster)) {
@@ -99,7 +99,7 @@ export class ClusterSecrets {
   }
 
   /** Replaces `before`, or creates the Secret if there was none. `object` has the default name. @throws SecretsError */
-  async write(before: LiveObject | undefined, object: KubeObject, signal: AbortSignal): Promise<void> {
+  async write(before: LiveObject<Secret> | undefined, object: Secret, signal: AbortSignal): Promise<void> {
     const { name } = object.metadata;
     const named = { ...object, metadata: { ...object.metadata, name: this.nameOf(name) } };
     const replaced = before ?? this.#leftOver.get(name);
@@ -112,7 +112,7 @@ export class ClusterSecrets {
     }
   }
 
-  #unlessLeftOver(name: string, secret: LiveObject): LiveObject | undefined {
+  #unlessLeftOver(name: string, secret: LiveObject<Secret>): LiveObject<Secret> | undefined {
     const { uid } = this.#cluster;
     if (uid === undefined || !isOwnedByOtherCluster(ownerUidOf(secret), uid)) {
       return secret;
@@ -122,12 +122,12 @@ export class ClusterSecrets {
   }
 }
 
-function replacementFor(before: LiveObject, object: KubeObject): KubeObject {
+function replacementFor(before: LiveObject<Secret>, object: Secret): Secret {
   const { uid, resourceVersion, annotations } = before.metadata;
   return {
     ...object,
     // The type of a Secret is immutable. Third-party annotations are preserved.
-    type: before['type'],
+    type: before.type,
     metadata: {
       ...object.metadata,
       annotations: { ...annotations, ...object.metadata.annotations },

@@ -1,5 +1,5 @@
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
-import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { KubeObject, LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, ObjectWriter, RemoveOptions } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';

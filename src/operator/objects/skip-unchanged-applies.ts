@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kubernetes-resource-kinds.ts';

@@ -5,11 +5,12 @@
  */
 
 import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
-import { dataIn, type KubeObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
+import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { timeSpanMs } from '../../api/parse-duration.ts';
-import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { RehearsalResult } from '../../api/types/etcd-restore.ts';
 import { type Content, openDocument } from '../../jobs/backup-format/cluster-documents.ts';
 import { parseBackupKey } from '../../jobs/backup-format/encryption.ts';
@@ -145,7 +146,7 @@ async function createCluster(
 function clusterOf(
   { namespace, name, spec: { clusterName } }: CachedRestore,
   spec: EtcdClusterSpec,
-): KubeObject {
+): CustomObject<EtcdCluster> {
   return { metadata: { name: clusterName, namespace, annotations: { [RESTORE_ANNOTATION]: name } }, spec };
 }
 
@@ -252,7 +253,7 @@ async function ensureSecret(
   }
   const { data, annotations } = stored;
   if (existing !== undefined) {
-    const isSame = Object.entries(data).every(([key, value]) => Object(existing['data'])[key] === value);
+    const isSame = Object.entries(data).every(([key, value]) => existing.data?.[key] === value);
     return isSame ? 'available' : 'different';
   }
   if (!spec.dryRun) {

@@ -2,7 +2,9 @@
 
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
+import type { EtcdRestore } from '../../api/types/etcd-restore.ts';
 import { uniqueNameEndingWith } from '../../resources/backup/run-name.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import { nextRunMs } from '../backup/next-scheduled-run-time.ts';
@@ -74,7 +76,7 @@ async function startRun(
   signal: AbortSignal,
 ): Promise<DesiredRestoreStatus | undefined> {
   const { apiVersion, kind } = ETCD_RESTORE;
-  const run = {
+  const run: CustomObject<EtcdRestore> = {
     metadata: {
       name: uniqueNameEndingWith(name, `-${previousUid.slice(0, 8)}`),
       namespace,

@@ -1,7 +1,7 @@
 /** One reconcile of a cluster's restores: gathers the facts, takes the state machine's next action, and reports. */
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ConfigMap, LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
 import type { ConfigMapData } from '../../model/formation-config-map.ts';
@@ -101,7 +101,7 @@ async function readFormation(
   { reader }: RestoreDeps,
   { namespace, name, uid, cluster }: ClusterObservation,
   signal: AbortSignal,
-): Promise<LiveObject | undefined> {
+): Promise<LiveObject<ConfigMap> | undefined> {
   if (cluster.metadata.deletionTimestamp !== undefined) {
     return undefined;
   }
@@ -110,8 +110,8 @@ async function readFormation(
   return live === undefined || isOwnedByOtherCluster(ownerUidOf(live), uid) ? undefined : live;
 }
 
-function dataOf(configMap: LiveObject): ConfigMapData {
-  return (configMap['data'] ?? {}) as ConfigMapData;
+function dataOf(configMap: LiveObject<ConfigMap>): ConfigMapData {
+  return configMap.data ?? {};
 }
 
 async function stopMembers(

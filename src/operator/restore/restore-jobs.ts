@@ -1,7 +1,7 @@
 /** Starts, observes and removes the Job of a restore. */
 
 import { failureText, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { Job, LiveObject, Pod, PodCondition } from '../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import type { RestoredData } from '../../api/types/etcd-restore.ts';
@@ -11,7 +11,6 @@ import type { Transaction } from '../../model/restore-progress-record.ts';
 import { REVISION_MARGIN } from '../../model/restore-revision-bump.ts';
 import { appliedKindOf, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
-import type { PodCondition } from '../../resources/read/why-pod-is-not-running.ts';
 import {
   type ResolvedRestore,
   restoreJobNameOf,
@@ -20,7 +19,7 @@ import {
   targetDigestOf,
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/parse-jobs-and-deployments.ts';
+import { failureOf, isComplete, obstacleIn } from '../backup/parse-jobs-and-deployments.ts';
 import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 
@@ -71,7 +70,7 @@ export async function observeRestoreJob(
 }
 
 /** A Pod that is terminating can overwrite the report of its successor, which does not report again. */
-function isReportOverwritten({ restore, nowMs }: JobSubject, pods: readonly LiveObject[]): boolean {
+function isReportOverwritten({ restore, nowMs }: JobSubject, pods: readonly LiveObject<Pod>[]): boolean {
   const author = restore.status.data?.podUID;
   const running = pods.flatMap((pod) => {
     const ready = readyConditionOf(pod);
@@ -86,7 +85,7 @@ function isReportOverwritten({ restore, nowMs }: JobSubject, pods: readonly Live
   );
 }
 
-function isObsolete(job: LiveObject, { restore, active, resolved }: JobSubject): boolean {
+function isObsolete(job: LiveObject<Job>, { restore, active, resolved }: JobSubject): boolean {
   const target = job.metadata.annotations?.[TARGET_ANNOTATION];
   // A Job of format 1 has no annotation. Once its data is offered to the seed, it may keep serving.
   const isForAnotherTarget =
@@ -98,7 +97,7 @@ function isObsolete(job: LiveObject, { restore, active, resolved }: JobSubject):
 }
 
 /** The Job's report in the status counts only while the Pod that wrote it is running. */
-function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): JobFacts {
+function progressOf({ status }: CachedRestore, pods: readonly LiveObject<Pod>[]): JobFacts {
   const { data, job: report } = status;
   if (data !== undefined && pods.some((pod) => isServing(pod, data))) {
     const clusterId = etcdIdOfHex(data.clusterID ?? '');
@@ -133,17 +132,17 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): Job
     : working('PodWaits', 'Waiting for a Pod of the restore Job to start.');
 }
 
-function isServing(pod: LiveObject, { podUID, url }: RestoredData): boolean {
-  const { phase, podIP } = statusOfPod(pod) ?? {};
+function isServing(pod: LiveObject<Pod>, { podUID, url }: RestoredData): boolean {
+  const { phase, podIP } = pod?.status ?? {};
   const isAuthor =
     podUID === undefined ? url.includes(`//${urlHostOf(podIP ?? '')}:`) : podUID === pod.metadata.uid;
   return isAuthor && phase === 'Running' && readyConditionOf(pod) !== undefined;
 }
 
 /** Returns undefined if the Pod is terminating or not ready. Kubernetes clears Ready when the node stops responding. */
-function readyConditionOf(pod: LiveObject): PodCondition | undefined {
+function readyConditionOf(pod: LiveObject<Pod>): PodCondition | undefined {
   return pod.metadata.deletionTimestamp === undefined
-    ? statusOfPod(pod)?.conditions?.find(({ type, status }) => type === 'Ready' && status === 'True')
+    ? pod?.status?.conditions?.find(({ type, status }) => type === 'Ready' && status === 'True')
     : undefined;
 }
 

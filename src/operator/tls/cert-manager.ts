@@ -1,8 +1,11 @@
 /** Requests member certificates from cert-manager, and reads the issued certificates. */
 
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import { dataIn, type KubeObject, type LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, OwnerReference, Secret } from '../../adapters/kube/kubernetes-models.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { ProvidedPems, ProvidedSide } from '../../adapters/pki/validate-user-certificates.ts';
+import type { Condition } from '../../api/types/kubernetes.ts';
 import type { IssuerReference } from '../../api/types/security-spec.ts';
 import { type DesiredLeaf, LIFE_PER_PERIOD } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object-types.ts';
@@ -102,7 +105,7 @@ async function findSecret(
   side: ProvidedSide,
   { names, namespace }: CertificateSourceRequest,
   signal: AbortSignal,
-): Promise<{ readonly name: string; readonly secret: LiveObject | undefined }> {
+): Promise<{ readonly name: string; readonly secret: LiveObject<Secret> | undefined }> {
   const usual = issuedNameOf(names, side);
   const secret = await readSecret(secrets, { namespace, name: usual }, signal);
   if (secret === undefined || isIssuedInto(secret, names)) {
@@ -115,7 +118,7 @@ async function findSecret(
 type TargetSecret = {
   readonly side: ProvidedSide;
   readonly name: string;
-  readonly secret: LiveObject | undefined;
+  readonly secret: LiveObject<Secret> | undefined;
 };
 
 /** Applies the Certificate. Returns why it is not issued, or undefined if there is no problem. */
@@ -165,11 +168,11 @@ function pending(name: string, issuer: string, message: string | undefined): Unu
 
 // Builds cert-manager Certificates (cert-manager.io/v1, since 1.0) and the Secrets that cert-manager fills.
 
-const CERTIFICATE = {
+const CERTIFICATE: ResourceType<CertificateObject> = {
   apiVersion: 'cert-manager.io/v1',
   kind: 'Certificate',
   plural: 'certificates',
-} as const;
+};
 
 type CertificateObject = AppliedObject & {
   readonly spec: {
@@ -183,6 +186,7 @@ type CertificateObject = AppliedObject & {
     readonly privateKey: Readonly<Record<string, string | number>>;
     readonly issuerRef: Readonly<Record<string, string>>;
   };
+  readonly status?: { readonly conditions?: readonly Partial<Condition>[] };
 };
 
 /**
@@ -226,7 +230,7 @@ export function certificateObject(
 const CERTIFICATE_NAME_ANNOTATION = 'cert-manager.io/certificate-name';
 
 /** Returns whether the operator or cert-manager created the Secret for a Certificate of this cluster. */
-function isIssuedInto(secret: LiveObject, { cluster }: ObjectNames): boolean {
+function isIssuedInto(secret: LiveObject<Secret>, { cluster }: ObjectNames): boolean {
   const { name, annotations = {} } = secret.metadata;
   return isManagedForCluster(secret, cluster) || annotations[CERTIFICATE_NAME_ANNOTATION] === name;
 }
@@ -236,7 +240,7 @@ function isIssuedInto(secret: LiveObject, { cluster }: ObjectNames): boolean {
  * later requires permission to delete the object (admission plugin OwnerReferencesPermissionEnforcement, as in
  * OpenShift).
  */
-function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveObject): KubeObject {
+function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveObject): Secret {
   return {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -247,13 +251,13 @@ function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveObject): 
 }
 
 /** Returns `secret` with the Certificate as an owner, or undefined if the Certificate already owns it. */
-function withCertificateOwner(secret: LiveObject, certificate: LiveObject): KubeObject | undefined {
+function withCertificateOwner(secret: LiveObject<Secret>, certificate: LiveObject): Secret | undefined {
   const others = (secret.metadata.ownerReferences ?? []).filter(({ kind }) => kind !== CERTIFICATE.kind);
   const metadata = { ...secret.metadata, ownerReferences: [...others, ownerReferenceTo(certificate)] };
   return isOwnedBy(secret, certificate.metadata.uid) ? undefined : { ...secret, metadata };
 }
 
-function ownerReferenceTo({ metadata: { name, uid } }: LiveObject) {
+function ownerReferenceTo({ metadata: { name, uid } }: LiveObject): OwnerReference {
   return { apiVersion: CERTIFICATE.apiVersion, kind: CERTIFICATE.kind, name, uid };
 }
 
@@ -261,12 +265,10 @@ function ownerReferenceTo({ metadata: { name, uid } }: LiveObject) {
  * Returns cert-manager's message while the current generation is not issued. Returns undefined if it is issued, or if
  * there is no message.
  */
-function unreadyMessageOf({ metadata, status }: LiveObject): string | undefined {
-  const conditions: unknown =
-    typeof status === 'object' && status !== null && 'conditions' in status ? status.conditions : undefined;
-  for (const condition of Array.isArray(conditions) ? conditions : []) {
-    const isCurrent = (condition?.observedGeneration ?? metadata.generation) === metadata.generation;
-    if (condition?.type === 'Ready' && typeof condition.message === 'string' && isCurrent) {
+function unreadyMessageOf({ metadata, status }: CertificateObject): string | undefined {
+  for (const condition of status?.conditions ?? []) {
+    const isCurrent = (condition.observedGeneration ?? metadata.generation) === metadata.generation;
+    if (condition.type === 'Ready' && typeof condition.message === 'string' && isCurrent) {
       return condition.status === 'True' ? undefined : condition.message;
     }
   }

@@ -1,6 +1,7 @@
 /** The CAs of one cluster: its own CA, which the operator signs with, and user-provided CAs. */
 
-import { dataIn, type KubeObject, type LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { CertificateFacts, KeyPair } from '../../adapters/pki/certificate-types.ts';
 import type { StoredLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import {
@@ -116,7 +117,7 @@ const PROVIDED_SINCE_ANNOTATION = 'etcd.etcd.io/given-since';
 const PROVIDED_WITH_OWN_ANNOTATION = 'etcd.etcd.io/given-with-own';
 
 /** Returns the CAs in the Secret, or undefined if it contains no CA certificate. */
-export function readCa(secret: LiveObject): ClusterCa | undefined {
+export function readCa(secret: LiveObject<Secret>): ClusterCa | undefined {
   const data = dataIn(secret);
   const current = pairIn(data, 'tls');
   if (current === undefined) {
@@ -145,7 +146,9 @@ export function readCa(secret: LiveObject): ClusterCa | undefined {
  * Reconstructs the CAs, without keys, from the remaining leaf Secrets. This is needed if the CA Secret was deleted
  * while members still trust the old CAs. Returns undefined if no leaf Secrets remain either.
  */
-export function recoverCaFromLeaves(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa | undefined {
+export function recoverCaFromLeaves(
+  leaves: ReadonlyMap<LeafName, LiveObject<Secret>>,
+): ClusterCa | undefined {
   // Agent and user certificates are always signed by the cluster's own CA. The agent Secret comes first, and trusts no
   // other CA.
   const own = [...leaves].flatMap(([name, leaf]) => (name === 'server' || name === 'peer' ? [] : [leaf]));
@@ -171,7 +174,7 @@ export function recoverCaFromLeaves(leaves: ReadonlyMap<LeafName, LiveObject>): 
   };
 }
 
-function trustedIn(leaves: readonly LiveObject[]): readonly string[] {
+function trustedIn(leaves: readonly LiveObject<Secret>[]): readonly string[] {
   return [...new Set(leaves.flatMap((leaf) => certificatesIn(dataIn(leaf).get('ca.crt') ?? '')))];
 }
 
@@ -183,7 +186,7 @@ export function withoutKeyOf(ca: ClusterCa, providedCertificate: string | undefi
 }
 
 /** Builds the Secret that stores the CAs. */
-export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject {
+export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): Secret {
   const { current, next, previous, sinceMs, answered, provided } = ca;
   return secretOf(
     {
@@ -214,7 +217,7 @@ export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject
 
 /** Reads a stored certificate, and the facts that are needed to plan its renewal. */
 export function readLeaf(
-  secret: LiveObject,
+  secret: LiveObject<Secret>,
   ca: ClusterCa,
   side: Side,
 ): { readonly pair: KeyPair; readonly stored: StoredLeaf } | undefined {

@@ -1,6 +1,6 @@
 /** A snapshot of all certificate Secrets of a cluster. */
 import { createHash } from 'node:crypto';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import { PROVIDED_SIDES } from '../../adapters/pki/validate-user-certificates.ts';
 import type { DesiredLeaf } from '../../cluster/desired-leaves.ts';
 import { pairOf } from '../../cluster/tls-secrets.ts';
@@ -14,14 +14,14 @@ import type { StoredSides } from './switch-to-or-from-user-certificates.ts';
 
 export type StoredSecrets = {
   /** The CA Secret. */
-  readonly secret: LiveObject | undefined;
+  readonly secret: LiveObject<Secret> | undefined;
   /** Undefined if no CA is known. */
   readonly ca: ClusterCa | undefined;
   /**
    * Where `ca` came from: its Secret, this process's cache (if the Secret was lost or damaged), or the leaf Secrets.
    */
   readonly caFrom: 'secret' | 'memory' | 'leaves';
-  readonly leaves: ReadonlyMap<LeafName, LiveObject>;
+  readonly leaves: ReadonlyMap<LeafName, LiveObject<Secret>>;
 };
 
 /** The side of a member that presents each certificate. Members do not present user certificates. */

@@ -1,7 +1,7 @@
 /** Reconciles the leaf certificates of one cluster, both operator-issued and user-provided. */
 
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { CertificateFacts, KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
 import { type LeafStep, planLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
@@ -143,7 +143,7 @@ async function storeLeaf(
   return { pair, againAtMs: NEVER_MS };
 }
 
-function isStored(secret: LiveObject | undefined, pair: KeyPair, trust: string): boolean {
+function isStored(secret: LiveObject<Secret> | undefined, pair: KeyPair, trust: string): boolean {
   const stored = pairOf(secret);
   return (
     secret !== undefined &&

@@ -1,5 +1,6 @@
 import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
-import { dataIn, type LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
@@ -22,7 +23,7 @@ const TRUSTED_MAX = 2;
 const FIELDS = { bundle: 'ca.crt', key: 'ca.key' } as const;
 
 /** Returns the CA in a Secret, or undefined if the Secret has no CA that can sign. */
-function caIn(secret: LiveObject): WebhookCa | undefined {
+function caIn(secret: LiveObject<Secret>): WebhookCa | undefined {
   const data = dataIn(secret);
   const [bundle = '', key = ''] = [data.get(FIELDS.bundle), data.get(FIELDS.key)];
   const [certificate] = certificatesIn(bundle);
@@ -115,10 +116,10 @@ async function reconcileOnce(
 function writeCa(
   { records }: WebhookCaDeps,
   { name, namespace }: ObjectName,
-  live: LiveObject | undefined,
+  live: LiveObject<Secret> | undefined,
   ca: WebhookCa,
   signal: AbortSignal,
-): Promise<Outcome<LiveObject>> {
+): Promise<Outcome<LiveObject<Secret>>> {
   const kind = { apiVersion: SECRET.apiVersion, kind: SECRET.kind };
   const fields = secretFields(ca);
   if (live === undefined) {

@@ -1,6 +1,6 @@
 /** The configuration of one operator's webhook, and the object that registers it with the API server. */
 
-import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { ValidatingWebhookConfiguration } from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { ListenAddress } from '../../runtime/listen-address.ts';
 
@@ -39,7 +39,7 @@ export function webhookServiceOf(name: string): string {
   return `${name}-webhook`;
 }
 
-export const WEBHOOK_CONFIGURATION: ResourceType = {
+export const WEBHOOK_CONFIGURATION: ResourceType<ValidatingWebhookConfiguration> = {
   apiVersion: 'admissionregistration.k8s.io/v1',
   kind: 'ValidatingWebhookConfiguration',
   plural: 'validatingwebhookconfigurations',
@@ -62,9 +62,13 @@ export function webhookConfiguration(
   config: WebhookConfig,
   bundle: string,
   namespaces: readonly string[] | undefined,
-): KubeObject {
+): ValidatingWebhookConfiguration {
   const caBundle = Buffer.from(bundle).toString('base64');
-  const common = { apiGroups: ['etcd.etcd.io'], apiVersions: ['v1alpha1'], scope: 'Namespaced' };
+  const common: NonNullable<Webhook['rules']>[number] = {
+    apiGroups: ['etcd.etcd.io'],
+    apiVersions: ['v1alpha1'],
+    scope: 'Namespaced',
+  };
   const resources = ['etcdclusters', 'etcdclusters/scale', 'etcdbackups', 'etcdrestores'];
   return {
     apiVersion: WEBHOOK_CONFIGURATION.apiVersion,
@@ -83,19 +87,21 @@ export function webhookConfiguration(
           { ...common, resources, operations: ['CREATE', 'UPDATE'] },
           { ...common, resources: ['etcdclusters'], operations: ['DELETE'] },
         ],
-        ...(namespaces === undefined ? {} : { namespaceSelector: selectorOf(namespaces) }),
+        namespaceSelector: namespaces && selectorOf(namespaces),
       },
     ],
   };
 }
 
-function clientOf({ target, namespace }: WebhookConfig): object {
+type Webhook = NonNullable<ValidatingWebhookConfiguration['webhooks']>[number];
+
+function clientOf({ target, namespace }: WebhookConfig): Webhook['clientConfig'] {
   return target.kind === 'service'
     ? { service: { name: target.name, namespace, path: REVIEW_PATH, port: HTTPS_PORT } }
     : { url: new URL(REVIEW_PATH, target.url).href };
 }
 
 /** Selects namespaces by a label that Kubernetes sets automatically (since 1.21). */
-function selectorOf(namespaces: readonly string[]): object {
+function selectorOf(namespaces: readonly string[]): Webhook['namespaceSelector'] {
   return { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }] };
 }

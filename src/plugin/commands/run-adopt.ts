@@ -1,7 +1,12 @@
 /** Implements `kubectl etcd adopt`. */
 
 import type { Command } from 'commander';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type {
+  LiveObject,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+} from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { ADOPT_ANNOTATION } from '../../api/annotations.ts';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
@@ -68,10 +73,8 @@ async function checkRename(api: CheckedApi, { namespace, from, to }: Rename): Pr
   if (volume === undefined || (await api.find(VOLUME, { name: volume })) === undefined) {
     throw refused(`PVC ${from} does not exist in namespace ${namespace}, or has no volume.`);
   }
-  const mounts = (pod: LiveObject): boolean =>
-    (Object(pod['spec'])['volumes'] ?? []).some(
-      (each: unknown) => Object(Object(each)['persistentVolumeClaim'])['claimName'] === from,
-    );
+  const mounts = (pod: LiveObject<Pod>): boolean =>
+    (pod.spec?.volumes ?? []).some((each) => each.persistentVolumeClaim?.claimName === from);
   const user = (await api.list(POD, { namespace })).find(mounts);
   if (user !== undefined) {
     throw refused(
@@ -89,18 +92,18 @@ async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): 
   const old = await api.find(CLAIM, { namespace, name: from });
   const target = (await api.find(CLAIM, { namespace, name: to })) ?? (await createTarget(api, rename, old));
   const volumeName = volumeNameOf(target) ?? '';
-  const changeVolume = async (fields: object): Promise<void> => {
+  const changeVolume = async (fields: PersistentVolume['spec']): Promise<void> => {
     const volume = await api.find(VOLUME, { name: volumeName });
     await api.update(VOLUME, {
       metadata: { name: volumeName },
       ...volume,
-      spec: { ...Object(volume?.['spec']), ...fields },
+      spec: { ...volume?.spec, ...fields },
     });
   };
   const until = async (
     what: string,
     name: string,
-    isDone: (pvc: LiveObject | undefined) => boolean,
+    isDone: (pvc: LiveObject<PersistentVolumeClaim> | undefined) => boolean,
   ): Promise<void> => {
     for (
       const endMs = performance.now() + WAIT_MS_MAX;
@@ -120,7 +123,7 @@ async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): 
   await changeVolume({ persistentVolumeReclaimPolicy: 'Retain', claimRef });
   // A change to the PVC makes Kubernetes bind it at once.
   await api.apply(CLAIM, { metadata: { namespace, name: to, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS } });
-  await until('bound', to, (pvc) => Object(pvc?.['status'])['phase'] === 'Bound');
+  await until('bound', to, (pvc) => pvc?.status?.phase === 'Bound');
   if (old !== undefined && volumeNameOf(old) === volumeName) {
     await api.remove(CLAIM, old);
     await until('deleted', from, (pvc) => pvc?.metadata.uid !== old.metadata.uid);
@@ -133,12 +136,11 @@ async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): 
 async function createTarget(
   api: CheckedApi,
   { namespace, from, to }: Rename,
-  old: LiveObject | undefined,
-): Promise<LiveObject> {
-  const { volumeName, accessModes, storageClassName = '', volumeMode } = Object(old?.['spec']);
-  const { capacity, persistentVolumeReclaimPolicy } = Object(
-    (await api.find(VOLUME, { name: volumeName }))?.['spec'],
-  );
+  old: LiveObject<PersistentVolumeClaim> | undefined,
+): Promise<LiveObject<PersistentVolumeClaim>> {
+  const { volumeName = '', accessModes, storageClassName = '', volumeMode } = old?.spec ?? {};
+  const volume = await api.find(VOLUME, { name: volumeName });
+  const { capacity, persistentVolumeReclaimPolicy = 'Retain' } = volume?.spec ?? {};
   return api.create(CLAIM, {
     metadata: {
       namespace,
@@ -152,8 +154,8 @@ async function createTarget(
   });
 }
 
-function volumeNameOf(pvc: LiveObject | undefined): string | undefined {
-  return Object(pvc?.['spec'])['volumeName'] || undefined;
+function volumeNameOf(pvc: LiveObject<PersistentVolumeClaim> | undefined): string | undefined {
+  return pvc?.spec?.volumeName || undefined;
 }
 
 function refused(message: string): CtlError {

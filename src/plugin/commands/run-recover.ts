@@ -1,8 +1,9 @@
 /** Implements `kubectl etcd recover`. */
 
 import type { Command } from 'commander';
+import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
-import type { RecoverySpec } from '../../api/types/etcd-cluster.ts';
+import type { EtcdCluster, RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { CommandContext } from '../checked-api.ts';
@@ -78,6 +79,11 @@ async function requestRecovery(
 ): Promise<void> {
   const { name, namespace = context.namespace, uid = '' } = cluster.metadata;
   const { apiVersion, kind } = cluster;
-  const object = { apiVersion, kind, metadata: { name, namespace, uid }, spec: { recovery } };
+  const object: CustomObject<EtcdCluster> = {
+    apiVersion,
+    kind,
+    metadata: { name, namespace, uid },
+    spec: { recovery },
+  };
   await checkedApi(context).apply(ETCD_CLUSTER, object);
 }

@@ -6,6 +6,7 @@ import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { PointInTime } from '../../api/types/times.ts';
+import { valueAt } from '../../api/validation/value-at-field-path.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -197,7 +198,7 @@ async function readTemplate(path: string): Promise<EtcdCluster> {
     .catch((error: unknown) => {
       throw new CtlError('FILE_UNUSABLE', `cannot read the template ${path}: ${errorText(error)}.`);
     });
-  if (Object(object)['kind'] !== ETCD_CLUSTER.kind) {
+  if (valueAt(object, 'kind') !== ETCD_CLUSTER.kind) {
     throw new CtlError('FILE_UNUSABLE', `the template ${path} must contain one EtcdCluster.`);
   }
   return { ...(object as EtcdCluster), metadata: { name: path } };

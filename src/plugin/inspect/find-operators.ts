@@ -1,8 +1,7 @@
-import * as v from 'valibot';
+import type { PodSpec } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, ObjectReader } from '../../adapters/kube/object-client-interface.ts';
 import { LEASE } from '../../adapters/kube/resource-type.ts';
 import { DEPLOYMENT } from '../../resources/kubernetes-resource-kinds.ts';
-import { maybe } from '../../resources/read/why-pod-is-not-running.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { listAll } from '../checked-api.ts';
 import type { InspectedOperator } from './observed-cluster-state.ts';
@@ -11,23 +10,6 @@ import type { InspectedOperator } from './observed-cluster-state.ts';
 export const OPERATOR_SELECTOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
 
 const SECRETS_ROLE_FLAG = '--secrets-role=';
-
-const podSpecSchema = v.object({
-  serviceAccountName: maybe(v.string()),
-  containers: v.array(v.object({ args: maybe(v.array(v.string())) })),
-});
-const deploymentSchema = v.object({
-  metadata: v.object({ name: v.string(), namespace: v.string() }),
-  spec: v.object({ replicas: maybe(v.number()), template: maybe(v.object({ spec: podSpecSchema })) }),
-  status: maybe(
-    v.object({
-      availableReplicas: maybe(v.number()),
-      conditions: maybe(
-        v.array(v.object({ type: v.string(), status: v.string(), lastTransitionTime: maybe(v.string()) })),
-      ),
-    }),
-  ),
-});
 
 /** Returns the operator Deployments of all namespaces, or undefined if the user cannot list them. */
 export async function findOperators(
@@ -38,21 +20,16 @@ export async function findOperators(
   if (listed.kind !== 'done') {
     return undefined;
   }
-  const operators = listed.value.flatMap((object) => {
-    const parsed = v.safeParse(deploymentSchema, object);
-    if (!parsed.success) {
-      return [];
-    }
-    const { metadata, spec, status } = parsed.output;
+  const operators = listed.value.map(({ metadata: { name, namespace = '' }, spec, status }) => {
     const available = status?.conditions?.find(({ type }) => type === 'Available');
     const since = available?.status === 'False' ? Date.parse(available.lastTransitionTime ?? '') : Number.NaN;
     return {
-      ...metadata,
+      name,
+      namespace,
       isAvailable: (status?.availableReplicas ?? 0) > 0,
-      isWanted: spec.replicas !== 0,
+      isWanted: spec?.replicas !== 0,
       sinceMs: Number.isNaN(since) ? undefined : since,
-      secretsAccess:
-        spec.template == null ? undefined : secretsAccessOf(metadata.namespace, spec.template.spec),
+      secretsAccess: spec?.template.spec && secretsAccessOf(namespace, spec.template.spec),
     };
   });
   return Promise.all(operators.map((operator) => withLease(api, operator, signal)));
@@ -60,7 +37,7 @@ export async function findOperators(
 
 function secretsAccessOf(
   namespace: string,
-  { serviceAccountName, containers }: v.InferOutput<typeof podSpecSchema>,
+  { serviceAccountName, containers }: PodSpec,
 ): InspectedOperator['secretsAccess'] {
   const flag = containers.flatMap(({ args }) => args ?? []).find((arg) => arg.startsWith(SECRETS_ROLE_FLAG));
   return flag === undefined
@@ -90,8 +67,6 @@ async function withLease(
 /** The operator renews its Lease every 5 s. */
 const RENEWAL_MS_MAX = 7_000;
 
-const leaseSchema = v.object({ spec: v.object({ renewTime: v.string() }) });
-
 type LeaseState = { readonly isRenewed: boolean; readonly renewedAtMs: number };
 
 /**
@@ -105,8 +80,8 @@ async function checkLease(
 ): Promise<LeaseState | undefined> {
   const read = async (): Promise<number | undefined> => {
     const found = await api.read(LEASE, name, signal);
-    const parsed = v.safeParse(leaseSchema, found.kind === 'done' ? found.value : undefined);
-    return parsed.success ? Date.parse(parsed.output.spec.renewTime) : undefined;
+    const time = found.kind === 'done' ? found.value.spec?.renewTime : undefined;
+    return time ? Date.parse(time) : undefined;
   };
   const renewedAtMs = await read();
   if (renewedAtMs === undefined) {

@@ -3,7 +3,13 @@
 import * as v from 'valibot';
 import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type {
+  KubeEvent,
+  KubeObject,
+  LiveObject,
+  NetworkPolicy,
+  StorageClass,
+} from '../../adapters/kube/kubernetes-models.ts';
 import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
@@ -47,7 +53,10 @@ export async function observeCluster(
   const { release } = inspected;
   const unseen =
     release?.agentsUnread === undefined ? [] : [`the status of the agents: ${release.agentsUnread}`];
-  const list = async (type: ResourceType, labelSelector?: string): Promise<readonly LiveObject[]> => {
+  const list = async <T extends KubeObject>(
+    type: ResourceType<T>,
+    labelSelector?: string,
+  ): Promise<readonly LiveObject<T>[]> => {
     const listed = await listAll(context.api, type, { namespace: context.namespace, labelSelector }, signal);
     if (listed.kind !== 'done') {
       unseen.push(`${type.plural}: ${failureText(listed)}`);
@@ -116,13 +125,9 @@ function subjectsOf(name: string, others: readonly { readonly name: string }[]):
   return new Set([name, ...pods, ...claims, ...others.map((each) => each.name)]);
 }
 
-function timelineEntryOf(event: LiveObject, subjects: ReadonlySet<string>): readonly TimelineEntry[] {
-  const parsed = readEvent(event);
-  if (parsed === undefined || !subjects.has(parsed.about.name)) {
-    return [];
-  }
-  const { atMs, by, reason, message, isWarning, about } = parsed;
-  return [{ atMs, by, reason, message, isWarning, subject: about.name }];
+function timelineEntryOf(event: KubeEvent, subjects: ReadonlySet<string>): readonly TimelineEntry[] {
+  const { about, ...entry } = readEvent(event);
+  return subjects.has(about.name) ? [{ ...entry, subject: about.name }] : [];
 }
 
 /** pino's numeric level for warnings. */
@@ -155,12 +160,12 @@ export function readDecisions(pod: string, log: string): readonly TimelineEntry[
   });
 }
 
-const STORAGE_CLASS: ResourceType = {
+const STORAGE_CLASS: ResourceType<StorageClass> = {
   apiVersion: 'storage.k8s.io/v1',
   kind: 'StorageClass',
   plural: 'storageclasses',
 };
-const NETWORK_POLICY: ResourceType = {
+const NETWORK_POLICY: ResourceType<NetworkPolicy> = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'NetworkPolicy',
   plural: 'networkpolicies',
@@ -208,7 +213,7 @@ export function readEtcdLogWarnings(member: string, log: string): readonly EtcdL
 
 const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
 
-function readClass({ metadata, allowVolumeExpansion }: LiveObject): InspectedStorageClass {
+function readClass({ metadata, allowVolumeExpansion }: StorageClass): InspectedStorageClass {
   return {
     name: metadata.name,
     isDefault: metadata.annotations?.[DEFAULT_CLASS] === 'true',
@@ -216,24 +221,9 @@ function readClass({ metadata, allowVolumeExpansion }: LiveObject): InspectedSto
   };
 }
 
-const policySchema = v.object({
-  spec: v.object({
-    podSelector: v.object({
-      matchLabels: v.optional(v.object({})),
-      matchExpressions: v.optional(v.array(v.unknown())),
-    }),
-    policyTypes: v.optional(v.array(v.string()), ['Ingress']),
-    ingress: v.optional(v.array(v.unknown()), []),
-  }),
-});
-
 /** Returns whether a NetworkPolicy selects all Pods and allows no ingress. */
-function isDenyAll(object: LiveObject): boolean {
-  const parsed = v.safeParse(policySchema, object);
-  if (!parsed.success) {
-    return false;
-  }
-  const { podSelector, policyTypes, ingress } = parsed.output.spec;
+function isDenyAll({ spec }: NetworkPolicy): boolean {
+  const { podSelector = {}, policyTypes = ['Ingress'], ingress = [] } = spec ?? {};
   const isForAll = podSelector.matchLabels === undefined && podSelector.matchExpressions === undefined;
   return isForAll && policyTypes.includes('Ingress') && ingress.length === 0;
 }

@@ -1,27 +1,17 @@
 /** Parses an EtcdCluster and its Pods. Pure. */
 
-import * as v from 'valibot';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Pod } from '../../adapters/kube/kubernetes-models.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { DATA_VOLUME } from '../../resources/object-names.ts';
 import { readCluster } from '../../resources/read/parse-cluster-resource.ts';
 import { readPod } from '../../resources/read/parse-kubernetes-objects.ts';
-import { maybe } from '../../resources/read/why-pod-is-not-running.ts';
 import type { ContainerFailure, InspectedCluster, InspectedPod } from './observed-cluster-state.ts';
-
-const fieldsSchema = v.array(
-  v.object({
-    time: v.optional(v.string()),
-    subresource: v.optional(v.string()),
-    fieldsV1: v.optional(v.unknown()),
-  }),
-);
 
 /** Parses a cluster, and selects its Pods from `pods`. */
 export function readInspectedCluster(
   object: LiveObject,
-  pods: readonly LiveObject[] | undefined,
+  pods: readonly LiveObject<Pod>[] | undefined,
 ): InspectedCluster {
   const cluster = readCluster(object);
   const { name, namespace } = cluster.metadata;
@@ -40,8 +30,7 @@ export function readInspectedCluster(
  * count.
  */
 function specChangedAtMs({ metadata }: LiveObject): number | undefined {
-  const parsed = v.safeParse(fieldsSchema, 'managedFields' in metadata ? metadata.managedFields : []);
-  const times = (parsed.success ? parsed.output : [])
+  const times = (metadata.managedFields ?? [])
     .filter(({ subresource = '', fieldsV1 }) => subresource !== 'status' && hasSpec(fieldsV1))
     .map(({ time = '' }) => Date.parse(time))
     .filter((ms) => !Number.isNaN(ms));
@@ -52,27 +41,8 @@ function hasSpec(fields: unknown): boolean {
   return typeof fields === 'object' && fields !== null && 'f:spec' in fields;
 }
 
-const text = maybe(v.string());
-const terminatedSchema = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));
-const containerSchema = v.object({
-  name: v.string(),
-  restartCount: maybe(v.number()),
-  state: maybe(v.object({ terminated: terminatedSchema })),
-  lastState: maybe(v.object({ terminated: terminatedSchema })),
-});
-const historySchema = v.object({
-  spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: v.string(), image: text }))) })),
-  status: maybe(
-    v.object({
-      conditions: maybe(v.array(v.object({ type: v.string(), status: text, lastTransitionTime: text }))),
-      initContainerStatuses: maybe(v.array(containerSchema)),
-      containerStatuses: maybe(v.array(containerSchema)),
-    }),
-  ),
-});
-
 /** Returns the member Pods of `cluster` among `objects`, sorted by ordinal. */
-export function readPods(cluster: string, objects: readonly LiveObject[]): readonly InspectedPod[] {
+export function readPods(cluster: string, objects: readonly Pod[]): readonly InspectedPod[] {
   return objects
     .flatMap((object) => {
       const pod = readPod(object, partsOf(cluster));
@@ -81,11 +51,10 @@ export function readPods(cluster: string, objects: readonly LiveObject[]): reado
     .toSorted((a, b) => a.ordinal - b.ordinal);
 }
 
-function historyOf(
-  object: LiveObject,
-): Pick<InspectedPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
-  const parsed = v.safeParse(historySchema, object);
-  const { spec, status } = parsed.success ? parsed.output : {};
+function historyOf({
+  spec,
+  status,
+}: Pod): Pick<InspectedPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
   const { conditions, initContainerStatuses, containerStatuses } = status ?? {};
   const containers = [...(initContainerStatuses ?? []), ...(containerStatuses ?? [])];
   const [ready, running] = ['Ready', 'ContainersReady'].map((each) =>
@@ -96,7 +65,7 @@ function historyOf(
     readySinceMs: since == null ? undefined : Date.parse(since),
     isNodeLost: ready?.status !== 'True' && running?.status === 'True',
     restarts: containers.reduce((sum, { restartCount }) => sum + (restartCount ?? 0), 0),
-    image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
+    image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image,
     ends: containers.flatMap(({ name, state, lastState }): readonly ContainerFailure[] =>
       [lastState?.terminated, state?.terminated].flatMap((end) =>
         // Init containers exit with code 0, which is not a failure.

@@ -1,6 +1,6 @@
 /** Confirms or aborts a live migration, and follows it. Every step can be repeated after an interruption. */
 
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
@@ -131,7 +131,7 @@ async function stopMember(api: CheckedApi, member: SourceMemberStatus, own: stri
   const pod = podName === undefined ? undefined : await api.find(POD, { namespace, name: podName });
   const owner = pod?.metadata.ownerReferences?.find(({ kind }) => kind === STATEFUL_SET.kind);
   const set = owner && (await api.find(STATEFUL_SET, { namespace, name: owner.name }));
-  const replicas = Number(Object(set?.['spec'])['replicas']) - 1;
+  const replicas = Number(set?.spec?.replicas) - 1;
   if (set !== undefined && podName === podNameOf(set.metadata.name, replicas)) {
     process.stderr.write(
       `Stopping ${member.name} by scaling StatefulSet ${set.metadata.name} to ${replicas}.\n`,

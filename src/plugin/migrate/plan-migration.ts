@@ -1,7 +1,7 @@
 /** `kubectl etcd migrate --plan`: checks a source, and returns the steps and the manifest for its migration. */
 
 import { checkAccess } from '../../adapters/kube/access-review.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { KubeObject, LiveObject, StatefulSet } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
@@ -165,7 +165,7 @@ async function checkNameIsFree(api: CheckedApi, namespace: string, name: string)
     [SERVICE, clientService],
   ] as const;
   for (const [type, taken] of needed) {
-    if ((await api.find(type, { namespace, name: taken })) !== undefined) {
+    if ((await api.find<KubeObject>(type, { namespace, name: taken })) !== undefined) {
       throw new CtlError(
         'REQUEST_REFUSED',
         `the new cluster cannot be named ${name}, because ${type.kind} ${taken} exists. It runs next to the source, so choose another name.`,
@@ -179,20 +179,19 @@ async function findSource(api: CheckedApi, namespace: string, from: PlanOptions[
   if (from === undefined) {
     return { pods: [], workload: undefined, services: [], client: undefined };
   }
-  const object = await api.find(from.kind === 'Service' ? SERVICE : STATEFUL_SET, {
-    namespace,
-    name: from.name,
-  });
-  const { selector } = Object(object?.['spec']);
-  const labels = Object.entries((from.kind === 'Service' ? selector : selector?.matchLabels) ?? {});
+  const place = { namespace, name: from.name };
+  const selector =
+    from.kind === 'Service'
+      ? (await api.find(SERVICE, place))?.spec?.selector
+      : (await api.find(STATEFUL_SET, place))?.spec?.selector.matchLabels;
+  const labels = Object.entries(selector ?? {});
   const listed =
     labels.length === 0
       ? []
       : await api.list(POD, { namespace, labelSelector: labels.map((pair) => pair.join('=')).join() });
   const pods = listed.filter(
     (pod) =>
-      Object(pod['status'])['phase'] === 'Running' &&
-      !pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job'),
+      pod.status?.phase === 'Running' && !pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job'),
   );
   if (pods[0] === undefined) {
     throw new CtlError(
@@ -203,14 +202,14 @@ async function findSource(api: CheckedApi, namespace: string, from: PlanOptions[
   const { ownerReferences = [], labels: podLabels = {} } = pods[0].metadata;
   const owner = ownerReferences.find(({ kind }) => kind === STATEFUL_SET.kind);
   const services = (await api.list(SERVICE, { namespace })).filter((service) => {
-    const pairs = Object.entries(Object(service['spec'])['selector'] ?? {});
+    const pairs = Object.entries(service.spec?.selector ?? {});
     return pairs.length > 0 && pairs.every(([key, value]) => podLabels[key] === value);
   });
   return {
     pods,
     workload: owner && (await api.find(STATEFUL_SET, { namespace, name: owner.name })),
     services: services.map(({ metadata }) => metadata.name),
-    client: services.find((service) => Object(service['spec'])['clusterIP'] !== 'None')?.metadata.name,
+    client: services.find((service) => service.spec?.clusterIP !== 'None')?.metadata.name,
   };
 }
 
@@ -237,7 +236,7 @@ function connectionOf(options: PlanOptions, source: RecognizedSource | undefined
 
 async function findOperatorImage(context: CommandContext): Promise<string> {
   const listed = await tryList(context, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR });
-  const image = Object(listed?.[0]?.['spec']).template?.spec?.containers?.[0]?.image;
+  const image = listed?.[0]?.spec?.template.spec?.containers[0]?.image;
   if (typeof image !== 'string') {
     throw new CtlError(
       'SOURCE_UNCHECKED',
@@ -247,8 +246,8 @@ async function findOperatorImage(context: CommandContext): Promise<string> {
   return image;
 }
 
-function volumeOf(workload: LiveObject | undefined): ManifestInput['volume'] {
-  const { resources, storageClassName } = Object(Object(workload?.['spec']).volumeClaimTemplates?.[0]?.spec);
+function volumeOf(workload: LiveObject<StatefulSet> | undefined): ManifestInput['volume'] {
+  const { resources, storageClassName } = workload?.spec?.volumeClaimTemplates?.[0]?.spec ?? {};
   return { bytes: parseQuantity(resources?.requests?.storage ?? VOLUME_SIZE_DEFAULT) ?? 0, storageClassName };
 }
 

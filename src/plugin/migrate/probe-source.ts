@@ -71,7 +71,7 @@ async function awaitResult(context: CommandContext, name: string) {
   const { namespace, signal } = context;
   const api = checkedApi(context);
   for (const endMs = performance.now() + RESULT_MS_MAX; ; await pause(POLL_MS, signal)) {
-    const { phase, podIP } = Object((await api.find(POD, { namespace, name }))?.['status']);
+    const { phase, podIP } = (await api.find(POD, { namespace, name }))?.status ?? {};
     const lines = await readLog(context, name);
     const result = v.safeParse(sourceCheckResultSchema, lines.find((line) => 'result' in line)?.['result']);
     if (result.success && typeof podIP === 'string') {
@@ -82,10 +82,10 @@ async function awaitResult(context: CommandContext, name: string) {
         ? await api.list(EVENT, { namespace, fieldSelector: `involvedObject.name=${name},type=Warning` })
         : [];
     // The kubelet retries a mount for as long as the Secret or its key is missing.
-    const stuck = events.find((event) => /not found|non-existent/.test(String(event['message'])));
+    const stuck = events.find((event) => /not found|non-existent/.test(String(event.message)));
     if (phase === 'Failed' || stuck !== undefined || performance.now() > endMs) {
       const why =
-        (stuck ?? events.at(-1))?.['message'] ??
+        (stuck ?? events.at(-1))?.message ??
         lines.findLast((line) => 'msg' in line)?.['msg'] ??
         `the Pod is ${phase}`;
       const remedy =
@@ -150,5 +150,8 @@ async function readLog(
   pod: string,
 ): Promise<readonly Readonly<Record<string, unknown>>[]> {
   const log = await tryReadLog(context, pod, SOURCE_CHECK_TASK, LOG_LINES);
-  return log.split('\n').map((line) => Object(parseJson(line)));
+  return log
+    .split('\n')
+    .map(parseJson)
+    .filter((line) => v.is(v.looseObject({}), line));
 }

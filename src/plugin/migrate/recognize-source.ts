@@ -1,6 +1,6 @@
 /** Derives the settings and the manager of a source from its Kubernetes objects. Pure. */
 
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, Pod } from '../../adapters/kube/kubernetes-models.ts';
 import { connectionKeysOf } from '../../api/connection-secret-keys.ts';
 import type { ChartAnnotation } from '../../resources/chart-annotation.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
@@ -29,7 +29,7 @@ export type RecognizedSource = {
 export type PlanStep = { readonly title: string; readonly commands: readonly string[] };
 
 /** `workload` is the StatefulSet of the Pods, if they have one. */
-type SourceObjects = { readonly pod: LiveObject; readonly workload: LiveObject | undefined };
+type SourceObjects = { readonly pod: LiveObject<Pod>; readonly workload: LiveObject | undefined };
 
 /** The operators of etcd, by the API group of the object that owns the source. */
 const OPERATORS: Readonly<Record<string, string>> = {
@@ -42,7 +42,7 @@ const OPERATORS: Readonly<Record<string, string>> = {
 
 export function recognizeSource(objects: SourceObjects, kubectl: string): RecognizedSource {
   const { pod, workload } = objects;
-  const etcd = readForeignEtcdContainer(pod['spec']);
+  const etcd = readForeignEtcdContainer(pod.spec);
   const ownChart = readChartAnnotation(workload);
   const flagOf = ownChart === undefined ? etcd.flagOf : (name: string) => ownChart.flags[name];
   const chart = { ...pod.metadata.labels, ...workload?.metadata.labels }['helm.sh/chart'] ?? '';
@@ -84,15 +84,15 @@ function caSecretOf(name: string, chart: ChartAnnotation | undefined): string | 
     : undefined;
 }
 
-function clientUrlOf(pod: LiveObject, flagOf: RecognizedSource['flagOf']): string {
+function clientUrlOf(pod: LiveObject<Pod>, flagOf: RecognizedSource['flagOf']): string {
   const scheme =
     flagOf('cert-file') !== undefined || flagOf('listen-client-urls')?.startsWith('https:')
       ? 'https'
       : 'http';
-  const { hostname = pod.metadata.name, subdomain } = Object(pod['spec']);
+  const { hostname = pod.metadata.name, subdomain } = pod.spec ?? {};
   const host =
     subdomain === undefined
-      ? urlHostOf(Object(pod['status'])['podIP'] ?? '')
+      ? urlHostOf(pod.status?.podIP ?? '')
       : `${hostname}.${subdomain}.${pod.metadata.namespace}.svc`;
   // Certificates contain the advertised name, which can include the cluster domain.
   const domain =

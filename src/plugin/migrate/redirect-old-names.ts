@@ -4,7 +4,13 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type {
+  EndpointSlice,
+  LiveObject,
+  Service,
+  ServicePort,
+  ServiceSpec,
+} from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { MigrationStatus } from '../../api/types/migration.ts';
@@ -21,7 +27,7 @@ import { CtlError } from '../plugin-error.ts';
 
 export type OldNames = { readonly services: readonly string[]; readonly keepsPodNames: boolean };
 
-const ENDPOINT_SLICE: ResourceType = {
+const ENDPOINT_SLICE: ResourceType<EndpointSlice> = {
   apiVersion: 'discovery.k8s.io/v1',
   kind: 'EndpointSlice',
   plural: 'endpointslices',
@@ -68,10 +74,11 @@ export async function redirectServices(
     if (old === undefined) {
       await api.create(SERVICE, { metadata: { name, namespace }, spec: { selector, ports: [CLIENT_PORT] } });
     } else {
-      const { ports, ...spec } = Object(old['spec']);
+      const { ports, ...spec } = old.spec ?? {};
       // A named target port would refer to the containers of the source.
-      const redirected = ports.map((port: Readonly<Record<string, unknown>>) =>
-        isClientPort(port) || ports.length === 1 ? { ...port, targetPort: PORTS.client } : port,
+      const redirected = ports?.map(
+        (port): ServicePort =>
+          isClientPort(port) || ports.length === 1 ? { ...port, targetPort: PORTS.client } : port,
       );
       const { selector: before, publishNotReadyAddresses = false } = spec;
       // A repeated redirect keeps the annotation that it finds.
@@ -82,7 +89,7 @@ export async function redirectServices(
       await api.update(SERVICE, {
         ...old,
         metadata: { ...metadata, annotations: { ...original, ...metadata.annotations } },
-        spec: { ...spec, selector, ports: redirected, publishNotReadyAddresses: false },
+        spec: { ...spec, selector, ports: redirected ?? [CLIENT_PORT], publishNotReadyAddresses: false },
       });
     }
     process.stderr.write(`Service ${name} now leads to the members of ${cluster}.\n`);
@@ -96,9 +103,10 @@ export async function returnServices(
 ): Promise<void> {
   for (const service of await api.list(SERVICE, { namespace })) {
     const { [ORIGINAL_SPEC_ANNOTATION]: original, ...annotations } = service.metadata.annotations ?? {};
-    const spec = Object(service['spec']);
+    const spec = service.spec ?? {};
     if (original !== undefined && isDeepStrictEqual(spec.selector, selectorLabelsOf(name))) {
-      const { selector, ports, publishNotReadyAddresses } = Object(parseJson(original));
+      // The API server validates these fields in the update.
+      const { selector, ports, publishNotReadyAddresses } = (parseJson(original) ?? {}) as ServiceSpec;
       await api.update(SERVICE, {
         ...service,
         metadata: { ...service.metadata, annotations },
@@ -109,7 +117,7 @@ export async function returnServices(
   }
 }
 
-function isClientPort({ port, targetPort, name }: Readonly<Record<string, unknown>>): boolean {
+function isClientPort({ port, targetPort, name }: ServicePort): boolean {
   return [port, targetPort].includes(PORTS.client) || String(name).includes('client');
 }
 
@@ -141,7 +149,7 @@ export async function redirectPodNames(
       metadata: { name, namespace, ownerReferences },
       spec: { selector, ports: [CLIENT_PORT] },
     });
-    const address = String(Object(service['spec'])['clusterIP']);
+    const address = String(service.spec?.clusterIP);
     await keepHeadlessService(api, namespace, old.service);
     await api.apply(ENDPOINT_SLICE, {
       metadata: {
@@ -196,7 +204,7 @@ async function keepHeadlessService(api: CheckedApi, namespace: string, name: str
 }
 
 /** Returns the Service without its owners, so that it outlives the source. */
-function detached(service: LiveObject): LiveObject {
+function detached(service: LiveObject<Service>): LiveObject<Service> {
   const { ownerReferences: _owners, ...metadata } = service.metadata;
   return { ...service, metadata: { ...metadata, annotations: { ...metadata.annotations, ...KEEP } } };
 }

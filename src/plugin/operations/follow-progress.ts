@@ -1,6 +1,6 @@
 /** Follows a backup, a restore or a migration by polling its object. */
 
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';

@@ -1,6 +1,6 @@
 /** Builds an EtcdRestore, and describes its effects without reading the store. */
 
-import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { StoredHistory } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { EtcdRestore, EtcdRestoreSpec, RestoreUpload } from '../../api/types/etcd-restore.ts';
@@ -16,7 +16,7 @@ export type RestorePlan = {
   /** Sentences that describe which data is restored and which data is discarded. */
   readonly effects: readonly string[];
   /** A Secret that must be created before the restore. */
-  readonly secret?: KubeObject | undefined;
+  readonly secret?: Secret | undefined;
 };
 
 type Source = {

@@ -84,9 +84,8 @@ export async function uploadSnapshot(context: CommandContext, name: string, path
 async function findRunningPod(context: CommandContext, restore: string): Promise<string | undefined> {
   const scope = { namespace: context.namespace, labelSelector: `job-name=${restoreJobNameOf(restore)}` };
   const pods = (await tryList(context, POD, scope)) ?? [];
-  return pods.find(
-    (pod) => Object(pod['status'])['phase'] === 'Running' && pod.metadata.deletionTimestamp === undefined,
-  )?.metadata.name;
+  return pods.find((pod) => pod.status?.phase === 'Running' && pod.metadata.deletionTimestamp === undefined)
+    ?.metadata.name;
 }
 
 /** Returns why the upload failed, or undefined if the Pod has verified the file. */

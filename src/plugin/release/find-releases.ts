@@ -1,7 +1,7 @@
 /** Finds the releases of the etcd chart, which have no EtcdCluster, and inspects them. */
 
 import * as v from 'valibot';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { Job, KubeObject, LiveObject, Pod, StatefulSet } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { shortened } from '../../resources/diagnosis/sentences.ts';
@@ -9,7 +9,7 @@ import { CONFIG_MAP, JOB, STATEFUL_SET } from '../../resources/kubernetes-resour
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
-import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
+import { findPodProblem } from '../../resources/read/why-pod-is-not-running.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, tryList, tryReadLog } from '../checked-api.ts';
@@ -87,7 +87,7 @@ function keepIfCrdMayBeMissing(error: unknown): CtlError {
 async function inspectRelease(
   context: CommandContext,
   name: string,
-  set: LiveObject | undefined,
+  set: LiveObject<StatefulSet> | undefined,
 ): Promise<InspectedCluster> {
   const { namespace } = context;
   const api = checkedApi(context);
@@ -119,23 +119,6 @@ const TASK_LABEL = 'app.kubernetes.io/name';
 const SETUP_TASK = 'etcd-setup';
 const BACKUP_TASK = 'etcd-backup';
 
-const labels = v.record(v.string(), v.string());
-const conditionSchema = v.object({ type: v.string(), status: v.string(), message: maybe(v.string()) });
-const jobSchema = v.object({
-  metadata: v.object({ name: v.string() }),
-  spec: v.object({ template: v.object({ metadata: v.object({ labels }) }) }),
-  status: maybe(v.object({ failed: maybe(v.number()), conditions: maybe(v.array(conditionSchema)) })),
-});
-const containers = v.array(v.object({ name: v.string() }));
-const podSchema = v.object({
-  metadata: v.object({ name: v.string(), labels }),
-  spec: v.object({ containers, initContainers: v.optional(containers, []) }),
-  status: v.optional(podStatusSchema, {}),
-});
-
-type Job = v.InferOutput<typeof jobSchema>;
-type Pod = v.InferOutput<typeof podSchema>;
-
 /**
  * Returns the newest Job of each task, unless it has succeeded. Returns no Jobs if the user cannot list them. If
  * `setupJob` is known, other setup Jobs are left over from other revisions, and are ignored.
@@ -150,18 +133,18 @@ async function readReleaseJobs(
     tryList(context, JOB, { namespace }),
     tryList(context, POD, { namespace, labelSelector: `${RELEASE_LABEL}=${name}` }),
   ]);
-  const own = oldestFirst(jobSchema, jobs).filter(
+  const own = oldestFirst(jobs).filter(
     (job) =>
       labelOf(job, RELEASE_LABEL) === name &&
       (!setupJob || labelOf(job, TASK_LABEL) !== SETUP_TASK || job.metadata.name === setupJob),
   );
   const newest = [...new Map(own.map((job) => [labelOf(job, TASK_LABEL), job])).values()];
-  const allPods = oldestFirst(podSchema, pods);
+  const allPods = oldestFirst(pods);
   return Promise.all(
     newest
       .filter((job) => conditionOf(job, 'Complete') === undefined)
       .map(async (job) => {
-        const pod = allPods.findLast(({ metadata }) => metadata.labels['job-name'] === job.metadata.name);
+        const pod = allPods.findLast(({ metadata }) => metadata.labels?.['job-name'] === job.metadata.name);
         const detail = pod && (await describePod(context, pod));
         const fallback =
           conditionOf(job, 'Failed')?.message ?? (pod ? 'Its Pod has logged nothing' : 'It has no Pod');
@@ -174,22 +157,16 @@ async function readReleaseJobs(
   );
 }
 
-function oldestFirst<S extends v.GenericSchema>(
-  schema: S,
-  objects: readonly LiveObject[],
-): readonly v.InferOutput<S>[] {
-  const timeOf = ({ metadata }: LiveObject): number => Date.parse(metadata.creationTimestamp ?? '');
-  return objects
-    .toSorted((a, b) => timeOf(a) - timeOf(b))
-    .map((object) => v.safeParse(schema, object))
-    .flatMap((parsed) => (parsed.success ? [parsed.output] : []));
+function oldestFirst<T extends KubeObject>(objects: readonly T[]): readonly T[] {
+  const timeOf = ({ metadata }: T): number => Date.parse(metadata.creationTimestamp ?? '');
+  return objects.toSorted((a, b) => timeOf(a) - timeOf(b));
 }
 
 function labelOf({ spec }: Job, label: string): string | undefined {
-  return spec.template.metadata.labels[label];
+  return spec?.template.metadata?.labels?.[label];
 }
 
-function conditionOf({ status }: Job, type: string): v.InferOutput<typeof conditionSchema> | undefined {
+function conditionOf({ status }: Job, type: string) {
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
 }
 
@@ -197,20 +174,22 @@ function stateOf(job: Job, pod: Pod | undefined): ReleaseJob['state'] {
   if (conditionOf(job, 'Failed') !== undefined) {
     return 'failed';
   }
-  const isProgressing = pod !== undefined && findPodProblem(pod.status) === undefined && !job.status?.failed;
+  const isProgressing =
+    pod !== undefined && findPodProblem(pod.status ?? {}) === undefined && !job.status?.failed;
   return isProgressing && labelOf(job, TASK_LABEL) === BACKUP_TASK ? 'backing-up' : 'unfinished';
 }
 
 /** Returns why the Pod cannot start, or else the last line of the last container that has logged anything. */
 async function describePod(
   context: CommandContext,
-  { metadata, spec, status }: Pod,
+  { metadata, spec, status = {} }: Pod,
 ): Promise<string | undefined> {
   const problem = findPodProblem(status);
   if (problem !== undefined && status.phase === 'Pending') {
     return `Its Pod cannot start: ${problem.message}`;
   }
-  for (const { name: container } of [...spec.containers, ...spec.initContainers.toReversed()]) {
+  const { containers = [], initContainers = [] } = spec ?? {};
+  for (const { name: container } of [...containers, ...initContainers.toReversed()]) {
     const line = (await tryReadLog(context, metadata.name, container, 1)).trim();
     if (line !== '') {
       const entry = parseJson(line);

@@ -1,7 +1,6 @@
 /** Computes the status and the problems of a release of the etcd chart, which has no operator to do so. */
 
-import * as v from 'valibot';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject, StatefulSet } from '../../adapters/kube/kubernetes-models.ts';
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { ClusterPhase, MemberStatus } from '../../api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
@@ -38,7 +37,7 @@ export type ReleaseFacts = {
   readonly namespace: string;
   readonly nowMs: number;
   /** Undefined until the hook of the first installation has succeeded. */
-  readonly set: LiveObject | undefined;
+  readonly set: LiveObject<StatefulSet> | undefined;
   readonly record: ObservedRecord;
   readonly pods: readonly QueriedPod[];
   readonly jobs: readonly ReleaseJob[];
@@ -110,22 +109,15 @@ function observedClusterOf({ name, namespace, nowMs, set, record, pods }: Releas
   };
 }
 
-const volumesSchema = v.object({ template: v.object({ spec: v.object({ volumes: v.array(v.unknown()) }) }) });
-const serverVolumeSchema = v.object({
-  name: v.literal('tls-client'),
-  projected: v.object({ sources: v.looseTuple([v.object({ secret: v.object({ name: v.string() }) })]) }),
-});
-
 /** Returns the source of the server certificate in the terms of a spec, from which the command to renew it is built. */
-function certificateSourceOf(set: LiveObject | undefined): Pick<EtcdClusterSpec, 'security'> {
+function certificateSourceOf(set: LiveObject<StatefulSet> | undefined): Pick<EtcdClusterSpec, 'security'> {
   const security = readChartAnnotation(set)?.security;
   if (security === 'tls-cert-manager') {
     return { security: { tls: { issuerRef: { name: '' } } } };
   }
-  const spec = set?.['spec'];
-  const volumes = security === 'tls-secret' && v.is(volumesSchema, spec) ? spec.template.spec.volumes : [];
-  const certificateSecret = volumes.find((each) => v.is(serverVolumeSchema, each))?.projected.sources[0]
-    .secret.name;
+  const volume = set?.spec?.template.spec?.volumes?.find(({ name }) => name === 'tls-client');
+  const certificateSecret =
+    security === 'tls-secret' ? volume?.projected?.sources?.[0]?.secret?.name : undefined;
   return certificateSecret === undefined ? {} : { security: { tls: { certificateSecret } } };
 }
 

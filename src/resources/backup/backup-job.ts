@@ -1,6 +1,8 @@
+import type { CronJob, EnvVar, Job, JobSpec } from '../../adapters/kube/kubernetes-models.ts';
 import { timeSpanMs } from '../../api/parse-duration.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
+import type { Labels } from '../../api/types/kubernetes.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import type { AppliedObject } from '../applied-object-types.ts';
@@ -12,21 +14,13 @@ import { PORTS } from '../ports.ts';
 import { BACKUP_CONFIG_VARIABLE, type BackupJobConfig, JOB_VARIABLE } from './backup-job-config.ts';
 import { serviceAccountOf } from './backup-rbac.ts';
 import { secretSourcesOf } from './credential-mount-paths.ts';
-import { type CronJobSpec, cronJobSpec } from './cron-job-spec.ts';
-import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
+import { cronJobSpec } from './cron-job-spec.ts';
+import { type JobPod, jobSpecOf, jsonVariable } from './job-pod.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
 import { identityTemplateOf, podSettingsOf, storeOf } from './pod-cloud-identity.ts';
 import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
 import type { StoreConfig } from './store-config.ts';
-
-type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };
-
-export type CronJob = AppliedObject & {
-  readonly apiVersion: 'batch/v1';
-  readonly kind: 'CronJob';
-  readonly spec: CronJobSpec;
-};
 
 /** The schema default of `continuous.maxLag`. */
 const MAX_LAG_MS_DEFAULT = 10_000;
@@ -34,7 +28,7 @@ const MAX_LAG_MS_DEFAULT = 10_000;
 const MAX_LAG_MS_MIN = 1_000;
 
 /** Builds the Job that takes one backup. Kubernetes retries the Job if its Pod or its node fails. */
-export function backupJob(resolved: ResolvedBackup): Job {
+export function backupJob(resolved: ResolvedBackup): AppliedObject<Job> {
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -44,7 +38,7 @@ export function backupJob(resolved: ResolvedBackup): Job {
 }
 
 /** Builds the CronJob that takes the backups of a schedule, even while the operator is not running. */
-export function backupCronJob(resolved: ResolvedBackup, schedule: string): CronJob {
+export function backupCronJob(resolved: ResolvedBackup, schedule: string): AppliedObject<CronJob> {
   const template = { metadata: { labels: backupLabels(resolved) }, spec: jobSpec(resolved) };
   return cronJob(resolved, resolved.backup.name, schedule, template);
 }
@@ -54,8 +48,8 @@ export function cronJob(
   resolved: ResolvedBackup,
   name: string,
   schedule: string,
-  jobTemplate: CronJobSpec['jobTemplate'],
-): CronJob {
+  jobTemplate: { readonly metadata: { readonly labels: Labels }; readonly spec: JobSpec },
+): AppliedObject<CronJob> {
   const { schedule: backupSchedule = '', timeZone = parseCronLine(backupSchedule).timeZone } =
     resolved.backup.spec;
   return {
@@ -72,7 +66,10 @@ export function cronJob(
 
 function jobSpec(resolved: ResolvedBackup): JobSpec {
   const pod = backupPod(resolved, 'backup');
-  const job = { name: JOB_VARIABLE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['job-name']" } } };
+  const job: EnvVar = {
+    name: JOB_VARIABLE,
+    valueFrom: { fieldRef: { fieldPath: "metadata.labels['job-name']" } },
+  };
   return jobSpecOf({ ...pod, environment: [...pod.environment, job] });
 }
 

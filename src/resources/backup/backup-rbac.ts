@@ -1,10 +1,11 @@
 /** The ServiceAccount and the minimal RBAC permissions of a backup Job. */
 
-import type { AppliedObject } from '../applied-object-types.ts';
+import type { PolicyRule, Role, RoleBinding, ServiceAccount } from '../../adapters/kube/kubernetes-models.ts';
+import type { AppliedMetadata, AppliedObject } from '../applied-object-types.ts';
 import { possibleNamesOf } from './client-secrets.ts';
 import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup-spec.ts';
 
-type RbacObject = AppliedObject & Readonly<Record<string, unknown>>;
+type RbacObject = AppliedObject<ServiceAccount> | AppliedObject<Role> | AppliedObject<RoleBinding>;
 
 /**
  * Returns the ServiceAccount of the Job. A user-provided account, which might have a cloud identity, gets the same
@@ -20,31 +21,34 @@ export function backupRbacObjects(
   const { backup, cluster } = resolved;
   const secrets =
     backup.spec.includeSecrets === true ? (cluster?.secrets ?? []).flatMap(possibleNamesOf) : [];
-  const metadata = backupMetadata(resolved);
+  return jobRbacObjects(backupMetadata(resolved), backup.spec.serviceAccountName, [
+    ...backupRules(backup.name, backup.spec.schedule !== undefined),
+    ...clusterRules(backup.spec.clusterName, secrets),
+  ]);
+}
+
+/** Builds the Role and the RoleBinding of a Job, and its ServiceAccount unless the user provides `account`. */
+export function jobRbacObjects(
+  metadata: AppliedMetadata,
+  account: string | undefined,
+  rules: readonly PolicyRule[],
+): readonly RbacObject[] {
   const group = 'rbac.authorization.k8s.io';
-  const account: RbacObject = {
+  const ownAccount: RbacObject = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
     metadata,
     automountServiceAccountToken: false,
   };
   return [
-    ...(backup.spec.serviceAccountName === undefined ? [account] : []),
-    {
-      apiVersion: `${group}/v1`,
-      kind: 'Role',
-      metadata,
-      rules: [
-        ...backupRules(backup.name, backup.spec.schedule !== undefined),
-        ...clusterRules(backup.spec.clusterName, secrets),
-      ],
-    },
+    ...(account === undefined ? [ownAccount] : []),
+    { apiVersion: `${group}/v1`, kind: 'Role', metadata, rules },
     {
       apiVersion: `${group}/v1`,
       kind: 'RoleBinding',
       metadata,
       roleRef: { apiGroup: group, kind: 'Role', name: metadata.name },
-      subjects: [{ kind: 'ServiceAccount', name: serviceAccountOf(resolved) }],
+      subjects: [{ kind: 'ServiceAccount', name: account ?? metadata.name }],
     },
   ];
 }
@@ -53,7 +57,7 @@ export function backupRbacObjects(
  * Returns the RBAC rules of a backup Job. A schedule creates EtcdBackups whose names are not known in advance, so its
  * rules cannot be restricted by name.
  */
-export function backupRules(backup: string, isSchedule: boolean) {
+export function backupRules(backup: string, isSchedule: boolean): readonly PolicyRule[] {
   const apiGroups = ['etcd.etcd.io'];
   return isSchedule
     ? [
@@ -64,7 +68,7 @@ export function backupRules(backup: string, isSchedule: boolean) {
 }
 
 /** Returns the RBAC rules with which a backup Job reads the spec and the Secrets that it stores. */
-export function clusterRules(cluster: string, secrets: readonly string[]) {
+export function clusterRules(cluster: string, secrets: readonly string[]): readonly PolicyRule[] {
   return [
     { apiGroups: ['etcd.etcd.io'], resources: ['etcdclusters'], resourceNames: [cluster], verbs: ['get'] },
     // An empty list of names would allow all Secrets.

@@ -1,20 +1,6 @@
+import type { CronJobSpec } from '../../adapters/kube/kubernetes-models.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 import { type ResourceSettings, SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
-import type { JobSpec } from './job-pod.ts';
-
-export type CronJobSpec = {
-  readonly schedule: string;
-  readonly timeZone?: string;
-  readonly suspend: boolean;
-  readonly concurrencyPolicy: 'Forbid';
-  readonly startingDeadlineSeconds?: number;
-  readonly successfulJobsHistoryLimit: number;
-  readonly failedJobsHistoryLimit: number;
-  readonly jobTemplate: {
-    readonly metadata: { readonly labels: Readonly<Record<string, string>> };
-    readonly spec: JobSpec;
-  };
-};
 
 type ScheduleOptions = {
   readonly schedule: string;
@@ -35,14 +21,14 @@ export function cronJobSpec(
   { kubernetesMinor }: Pick<ResourceSettings, 'kubernetesMinor'>,
 ): CronJobSpec {
   const { line, timeZone: zone = timeZone } = parseCronLine(schedule);
+  const hasZoneField = kubernetesMinor >= SUPPORTED_SINCE_MINOR.cronTimeZone;
   return {
     // Without a time zone, Kubernetes uses that of the controller manager. Versions without `timeZone` need a prefix.
-    ...(kubernetesMinor >= SUPPORTED_SINCE_MINOR.cronTimeZone
-      ? { schedule: line, timeZone: zone ?? 'Etc/UTC' }
-      : { schedule: `CRON_TZ=${zone ?? 'UTC'} ${line}` }),
+    schedule: hasZoneField ? line : `CRON_TZ=${zone ?? 'UTC'} ${line}`,
+    timeZone: hasZoneField ? (zone ?? 'Etc/UTC') : undefined,
     suspend: suspend ?? false,
     concurrencyPolicy: 'Forbid',
-    ...(catchesUp === true ? {} : { startingDeadlineSeconds: LATE_SECONDS_MAX }),
+    startingDeadlineSeconds: catchesUp ? undefined : LATE_SECONDS_MAX,
     successfulJobsHistoryLimit: 1,
     failedJobsHistoryLimit: 1,
     jobTemplate,

@@ -1,6 +1,7 @@
 /** Applies user settings to a Job Pod: first the settings inherited from the members, then the Job templates. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { PodSpec } from '../../adapters/kube/kubernetes-models.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
@@ -17,7 +18,7 @@ export type JobTask = (typeof JOB_TASKS)[number] | 'volume-check';
 const MAIN_CONTAINER = 'job';
 
 /** The fields of the member Pod spec that control where Pods run and as which user. */
-const INHERITED_FIELDS = [
+const INHERITED_FIELDS: readonly string[] = [
   'nodeSelector',
   'tolerations',
   'priorityClassName',
@@ -28,7 +29,7 @@ const INHERITED_FIELDS = [
   'dnsPolicy',
   'dnsConfig',
   'hostAliases',
-];
+] satisfies (keyof PodSpec)[];
 
 /** Only service mesh settings are inherited. Other labels would make Job Pods match the selectors of members. */
 const MESH_KEY =
@@ -56,9 +57,9 @@ export function inheritedTemplates(members: PodTemplateSpec = {}): readonly JobP
  * Applies a template to a Pod spec. The named fields of the template replace inherited values, and its `spec` is
  * merged.
  */
-export function withTemplate(spec: PassThrough, template: JobPodTemplate, task: JobTask): PassThrough {
+export function withTemplate(spec: PodSpec, template: JobPodTemplate, task: JobTask): PodSpec {
   const { metadata: _metadata, spec: patch = {}, ...fields } = template;
-  return strategicMerge({ ...spec, ...fields }, patchFor(task, patch), POD_MERGE_KEYS);
+  return strategicMerge({ ...spec, ...fields }, patchFor(task, patch), POD_MERGE_KEYS) as PodSpec;
 }
 
 function patchFor(task: JobTask, patch: PassThrough): PassThrough {
@@ -94,25 +95,23 @@ export function validateJobPodTemplate(
 
 function protectedChanges(task: JobTask, patch: PassThrough): readonly string[] {
   const main = { name: task, command: ['node'] };
-  const own = {
+  const own: PodSpec = {
     restartPolicy: 'Never',
     serviceAccountName: 'own',
     shareProcessNamespace: true,
     containers: [main],
   };
   const merged = withTemplate(own, { spec: patch }, task);
-  const containers = Array.isArray(merged['containers'])
-    ? (merged['containers'] as readonly PassThrough[])
-    : [];
+  // A patch can delete the list.
+  const containers: PodSpec['containers'] = Array.isArray(merged.containers) ? merged.containers : [];
   const container = containers.find(({ name }) => name === task);
-  const isMainIntact =
-    isDeepStrictEqual(container?.['command'], main.command) && container?.['args'] === undefined;
+  const isMainIntact = isDeepStrictEqual(container?.command, main.command) && container?.args === undefined;
   return [
     ...('restartPolicy' in patch ? ['restartPolicy'] : []),
-    ...(merged['serviceAccountName'] === own.serviceAccountName
+    ...(merged.serviceAccountName === own.serviceAccountName
       ? []
       : ['serviceAccountName, which is set by spec.serviceAccountName of the EtcdBackup or EtcdRestore']),
-    ...(merged['shareProcessNamespace'] === true
+    ...(merged.shareProcessNamespace === true
       ? []
       : ['shareProcessNamespace, which restores need to run etcdutl']),
     ...(isMainIntact ? [] : ['the command of the main container, or delete that container']),

@@ -1,7 +1,14 @@
 /** Builds the Pod of a Job or Deployment that moves data between a cluster and a store. */
 
+import type {
+  Container,
+  ContainerResources,
+  EnvVar,
+  JobSpec,
+  PodSpec,
+  PodTemplate,
+} from '../../adapters/kube/kubernetes-models.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
-import type { EnvironmentVariable, PassThrough } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import { pipeInitContainer } from '../agent-container.ts';
 import { BACKUP_PROGRAM, GATE_DIRECTORY, GATE_PATH, IMAGE_NODE } from '../container-paths.ts';
@@ -10,21 +17,12 @@ import {
   type ConfiguredResources,
   ETCD_BINARIES_RESOURCES,
 } from '../container-resources.ts';
-import { CONTAINER_SECURITY, type Container, type Resources } from '../container-spec-types.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { type ResourceSettings, SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
-import { POD_SECURITY } from '../pod-security.ts';
+import { CONTAINER_SECURITY, POD_SECURITY } from '../pod-security.ts';
 import { GATE_VOLUME, gateVolume } from '../pod-volumes.ts';
 import { inheritedTemplates, type JobTask, withTemplate } from './job-pod-settings.ts';
 import { type MountedVolume, mountsOf } from './job-volumes.ts';
-
-export type JobSpec = {
-  readonly backoffLimit: number;
-  readonly activeDeadlineSeconds: number;
-  readonly ttlSecondsAfterFinished?: number;
-  readonly podFailurePolicy?: PassThrough;
-  readonly template: PassThrough;
-};
 
 export type JobPod = {
   /** The name of the main container, and the command that it runs. */
@@ -33,10 +31,10 @@ export type JobPod = {
   readonly command?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly serviceAccount: string;
-  readonly environment: readonly EnvironmentVariable[];
+  readonly environment: readonly EnvVar[];
   readonly volumes: readonly MountedVolume[];
   /** The default resources of the main container. */
-  readonly defaultResources: Resources;
+  readonly defaultResources: ContainerResources;
   readonly configuredResources: ConfiguredResources;
   readonly ports?: NonNullable<Container['ports']>;
   /** The etcd image. Set only if the task needs the etcd binaries. */
@@ -70,18 +68,24 @@ const SECONDS_MAX = 6 * 3_600;
 
 /** Builds the spec of a Job. Kubernetes retries the Job if its Pod or its node fails. */
 export function jobSpecOf(pod: JobPod): JobSpec {
-  const onExitCodes = { containerName: pod.task, operator: 'In', values: [PERMANENT_EXIT_CODE] };
+  const policy: JobSpec['podFailurePolicy'] = {
+    rules: [
+      {
+        action: 'FailJob',
+        onExitCodes: { containerName: pod.task, operator: 'In', values: [PERMANENT_EXIT_CODE] },
+      },
+    ],
+  };
   return {
     backoffLimit: RETRIES_MAX,
     activeDeadlineSeconds: SECONDS_MAX,
-    ...(pod.settings.kubernetesMinor >= SUPPORTED_SINCE_MINOR.podFailurePolicy
-      ? { podFailurePolicy: { rules: [{ action: 'FailJob', onExitCodes }] } }
-      : {}),
+    podFailurePolicy:
+      pod.settings.kubernetesMinor >= SUPPORTED_SINCE_MINOR.podFailurePolicy ? policy : undefined,
     template: podOf(pod, 'Never'),
   };
 }
 
-export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrough {
+export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PodTemplate {
   const templates = [
     ...inheritedTemplates(pod.podTemplate),
     ...pod.templates.filter((each) => each !== undefined),
@@ -89,8 +93,8 @@ export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrou
   const labels = Object.assign({}, ...templates.map(({ metadata }) => metadata?.labels), pod.labels);
   const annotations = Object.assign({}, ...templates.map(({ metadata }) => metadata?.annotations));
   return {
-    metadata: { labels, ...(Object.keys(annotations).length === 0 ? {} : { annotations }) },
-    spec: templates.reduce(
+    metadata: { labels, annotations: Object.keys(annotations).length === 0 ? undefined : annotations },
+    spec: templates.reduce<PodSpec>(
       (spec, template) => withTemplate(spec, template, pod.task),
       specOf(pod, restartPolicy),
     ),
@@ -98,11 +102,11 @@ export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrou
 }
 
 /** Returns a variable with a JSON value. `$` is escaped, because the kubelet would expand `$(NAME)` and `$$`. */
-export function jsonVariable(name: string, value: unknown): EnvironmentVariable {
+export function jsonVariable(name: string, value: unknown): EnvVar {
   return { name, value: JSON.stringify(value).replaceAll('$', '\\u0024') };
 }
 
-function specOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrough {
+function specOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PodSpec {
   const { serviceAccount, volumes } = pod;
   return {
     restartPolicy,
@@ -118,7 +122,7 @@ function specOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PassThrough {
   };
 }
 
-function containersOf(pod: JobPod): PassThrough {
+function containersOf(pod: JobPod): PodSpec {
   const task = containerOf(pod);
   return pod.etcdImage === undefined ? { containers: [task] } : withEtcdBinaries(pod.etcdImage, task, pod);
 }
@@ -161,7 +165,7 @@ function withEtcdBinaries(
     settings,
     configuredResources,
   }: { readonly settings: ResourceSettings; readonly configuredResources: ConfiguredResources },
-): Readonly<Record<'initContainers' | 'containers', readonly Container[]>> & PassThrough {
+): PodSpec {
   const provider: Container = {
     name: ETCD_CONTAINER,
     image,
@@ -173,10 +177,9 @@ function withEtcdBinaries(
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: CONTAINER_SECURITY,
   };
-  const shared = { shareProcessNamespace: true };
   return settings.sidecarMode === 'native'
     ? {
-        ...shared,
+        shareProcessNamespace: true,
         initContainers: [
           pipeInitContainer(settings, configuredResources),
           { ...provider, restartPolicy: 'Always' },
@@ -184,7 +187,7 @@ function withEtcdBinaries(
         containers: [task],
       }
     : {
-        ...shared,
+        shareProcessNamespace: true,
         initContainers: [pipeInitContainer(settings, configuredResources)],
         containers: [task, provider],
       };

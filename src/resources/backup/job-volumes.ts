@@ -1,9 +1,13 @@
 /** The volumes of Job Pods that move data between a cluster and a store. */
 
+import type {
+  ClaimSpec,
+  PodVolume,
+  VolumeMount,
+  VolumeProjection,
+} from '../../adapters/kube/kubernetes-models.ts';
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
-import type { PassThrough } from '../../api/types/kubernetes.ts';
 import { API_ACCESS_PATH, TLS_PATH } from '../container-paths.ts';
-import type { VolumeMount } from '../container-spec-types.ts';
 import { objectNamesOf } from '../object-names.ts';
 import { apiAccess } from '../pod-volumes.ts';
 import { WORK_PATH } from '../restore/restore-job-config.ts';
@@ -12,7 +16,7 @@ import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './cre
 
 /** A Pod volume and its mount path. */
 export type MountedVolume = {
-  readonly volume: PassThrough & { readonly name: string };
+  readonly volume: PodVolume;
   readonly mountPath: string;
   readonly isWritable?: true;
 };
@@ -32,13 +36,15 @@ export function storeVolumes(
 ): readonly MountedVolume[] {
   // The Secrets are optional, because the Job reports a missing Secret or key more clearly than a Pod that cannot
   // start.
-  const sources = secretSourcesOf(store, encryption).map(({ file, secret, keys }) => ({
-    secret: {
-      name: secret,
-      optional: true,
-      items: keys.map((key, index) => ({ key, path: secretPathOf(file, index) })),
-    },
-  }));
+  const sources = secretSourcesOf(store, encryption).map(
+    ({ file, secret, keys }): VolumeProjection => ({
+      secret: {
+        name: secret,
+        optional: true,
+        items: keys.map((key, index) => ({ key, path: secretPathOf(file, index) })),
+      },
+    }),
+  );
   return [
     API_VOLUME,
     ...(sources.length === 0 ? [] : [{ volume: projected('store', sources), mountPath: SECRETS_PATH }]),
@@ -61,10 +67,12 @@ export function tlsVolumes(cluster: string, tls: TlsMode): readonly MountedVolum
   }
   const { agentSecret, serverSecret } = objectNamesOf(cluster);
   const items = (...keys: readonly string[]) => keys.map((key) => ({ key, path: key }));
-  const agent = {
+  const agent: VolumeProjection = {
     secret: { name: mountedSecretOf(agentSecret, tls), items: items('tls.crt', 'tls.key', 'ca.crt') },
   };
-  const server = { secret: { name: mountedSecretOf(serverSecret, tls), items: items('ca.crt') } };
+  const server: VolumeProjection = {
+    secret: { name: mountedSecretOf(serverSecret, tls), items: items('ca.crt') },
+  };
   return [
     { volume: projected('tls-agent', [agent]), mountPath: `${TLS_PATH}/agent` },
     { volume: projected('tls-client', [server]), mountPath: `${TLS_PATH}/client` },
@@ -81,23 +89,25 @@ export function workVolume({
   readonly volumeSize: string;
   readonly storageClassName: string | undefined;
 }): MountedVolume {
-  const spec = {
+  const spec: ClaimSpec = {
     accessModes: ['ReadWriteOnce'],
     resources: { requests: { storage: volumeSize } },
     ...(storageClassName === undefined ? {} : { storageClassName }),
   };
-  const volume = { name: 'work', ephemeral: { volumeClaimTemplate: { spec } } };
+  const volume: PodVolume = { name: 'work', ephemeral: { volumeClaimTemplate: { spec } } };
   return { volume, mountPath: WORK_PATH, isWritable: true };
 }
 
 export function mountsOf(volumes: readonly MountedVolume[]): readonly VolumeMount[] {
-  return volumes.map(({ volume: { name }, mountPath, isWritable }) => ({
-    name,
-    mountPath,
-    ...(isWritable === undefined ? { readOnly: true } : {}),
-  }));
+  return volumes.map(
+    ({ volume: { name }, mountPath, isWritable }): VolumeMount => ({
+      name,
+      mountPath,
+      readOnly: isWritable ? undefined : true,
+    }),
+  );
 }
 
-function projected(name: string, sources: readonly PassThrough[]): PassThrough & { readonly name: string } {
+function projected(name: string, sources: readonly VolumeProjection[]): PodVolume {
   return { name, projected: { defaultMode: FILE_MODE, sources } };
 }

@@ -1,3 +1,4 @@
+import type { PodVolume } from '../../adapters/kube/kubernetes-models.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
@@ -7,7 +8,6 @@ import type { SourceMember } from '../../model/migration/migration-record.ts';
 import type { AppliedMetadata } from '../applied-object-types.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';
 import type { ResourceSettings } from '../operator-wide-settings.ts';
-import type { TlsVolume } from '../pod-tls-volumes.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import type { ClientSecret } from './client-secrets.ts';
 
@@ -34,7 +34,7 @@ export type ResolvedBackup = {
     readonly version: EtcdVersion;
     readonly tls: TlsMode;
     /** The source of a live migration, and the volume with its credentials. */
-    readonly source?: { readonly members: readonly SourceMember[]; readonly volume: TlsVolume | undefined };
+    readonly source?: { readonly members: readonly SourceMember[]; readonly volume: PodVolume | undefined };
     readonly secrets?: readonly ClientSecret[];
     /** The etcd image. */
     readonly image: string;

@@ -1,11 +1,11 @@
 /** Builds the CronJobs, the Deployment and the check Job of a backup schedule. */
 
-import type { PassThrough } from '../../api/types/kubernetes.ts';
+import type { CronJob, Deployment, Job, JobSpec, Probe } from '../../adapters/kube/kubernetes-models.ts';
 import type { AppliedObject } from '../applied-object-types.ts';
 import { RESTORE_RESOURCES } from '../container-resources.ts';
-import { backupPod, type CronJob, cronJob } from './backup-job.ts';
+import { backupPod, cronJob } from './backup-job.ts';
 import { ARCHIVE_PORT } from './backup-job-config.ts';
-import { type JobSpec, jobSpecOf, podOf } from './job-pod.ts';
+import { jobSpecOf, podOf } from './job-pod.ts';
 import { storeVolumes, workVolume } from './job-volumes.ts';
 import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
 import { uniqueNameEndingWith } from './run-name.ts';
@@ -20,11 +20,11 @@ export function drillNameOf(backup: { readonly name: string }): string {
   return uniqueNameEndingWith(backup.name, '-drill');
 }
 
-export function drillCronJob(resolved: ResolvedBackup, schedule: string): CronJob {
+export function drillCronJob(resolved: ResolvedBackup, schedule: string): AppliedObject<CronJob> {
   const { backup, cluster } = resolved;
   const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'drill' };
   const pod = backupPod(resolved, 'drill');
-  const spec = {
+  const spec: JobSpec = {
     ...jobSpecOf({
       ...pod,
       volumes: [...pod.volumes, workVolume(cluster)],
@@ -50,7 +50,7 @@ export const CHECKED_ANNOTATION = 'etcd.etcd.io/checks';
  * Builds the Job that lists the store when a schedule is created or changed, so that a configuration error is reported
  * before the first backup is due.
  */
-export function checkJob(resolved: ResolvedBackup): AppliedObject & { readonly spec: JobSpec } {
+export function checkJob(resolved: ResolvedBackup): AppliedObject<Job> {
   const { backup, cluster } = resolved;
   const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'check' };
   const annotations = { [CHECKED_ANNOTATION]: `${backup.generation} ${cluster.uid}` };
@@ -66,24 +66,13 @@ export function checkJob(resolved: ResolvedBackup): AppliedObject & { readonly s
   };
 }
 
-type Deployment = AppliedObject & {
-  readonly apiVersion: 'apps/v1';
-  readonly kind: 'Deployment';
-  readonly spec: {
-    readonly replicas: number;
-    readonly strategy: { readonly type: 'Recreate' };
-    readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
-    readonly template: PassThrough;
-  };
-};
-
 /** Requires three consecutive failures, so that a briefly overloaded node does not cause a restart. */
-const LIVENESS = {
+const LIVENESS: Probe = {
   httpGet: { path: '/livez', port: ARCHIVE_PORT },
   periodSeconds: 20,
   timeoutSeconds: 5,
   failureThreshold: 3,
-} as const;
+};
 
 /** Returns the name of the continuous backup Deployment of a schedule. */
 export function archiveNameOf(backup: { readonly name: string }): string {
@@ -91,7 +80,7 @@ export function archiveNameOf(backup: { readonly name: string }): string {
 }
 
 /** Builds the continuous backup Deployment, which stores all changes since the last backup of a schedule. */
-export function archiveDeployment(resolved: ResolvedBackup): Deployment {
+export function archiveDeployment(resolved: ResolvedBackup): AppliedObject<Deployment> {
   const metadata = backupMetadata(resolved);
   const name = archiveNameOf(resolved.backup);
   const labels = {

@@ -1,6 +1,7 @@
+import type { CronJob, CronJobSpec } from '../../adapters/kube/kubernetes-models.ts';
 import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
-import { type CronJobSpec, cronJobSpec } from '../backup/cron-job-spec.ts';
+import { cronJobSpec } from '../backup/cron-job-spec.ts';
 import { jobSpecOf } from '../backup/job-pod.ts';
 import { API_VOLUME, tlsVolumes } from '../backup/job-volumes.ts';
 import { uniqueNameEndingWith } from '../backup/run-name.ts';
@@ -16,12 +17,6 @@ import {
   freeRatioOf,
 } from './defrag-settings.ts';
 
-type DefragCronJob = AppliedObject & {
-  readonly apiVersion: 'batch/v1';
-  readonly kind: 'CronJob';
-  readonly spec: CronJobSpec;
-};
-
 /**
  * Builds the CronJob that defragments the members of a cluster on a schedule, even while the operator is not running.
  * `lineOf` turns the schedule of the spec into that of the CronJob.
@@ -29,7 +24,7 @@ type DefragCronJob = AppliedObject & {
 export function defragCronJob(
   resolved: ResolvedSpec,
   lineOf = (line: string): string => line,
-): DefragCronJob {
+): AppliedObject<CronJob> {
   const { names, namespace = '', spec, settings, tls = PLAIN } = resolved;
   const { schedule = '@yearly' } = spec.maintenance?.defrag ?? {};
   const config: DefragJobConfig = {
@@ -41,7 +36,7 @@ export function defragCronJob(
   };
   const metadata = objectMetadata(resolved, uniqueNameEndingWith(names.cluster, '-defrag'), 'defrag');
   const { 'app.kubernetes.io/version': _version, ...labels } = metadata.labels ?? {};
-  const template = {
+  const template: CronJobSpec['jobTemplate'] = {
     metadata: { labels },
     spec: jobSpecOf({
       task: 'defrag',

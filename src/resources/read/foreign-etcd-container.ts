@@ -1,7 +1,7 @@
 /** Reads the settings of an etcd that quorate does not manage from its Pod spec, and follows them to their Secrets. */
 
 import { posix } from 'node:path';
-import * as v from 'valibot';
+import type { Container, PodSpec, PodVolume } from '../../adapters/kube/kubernetes-models.ts';
 
 /** An entry of a Secret. */
 export type SecretEntry = { readonly name: string; readonly key: string };
@@ -27,68 +27,36 @@ type JwtFlag = {
   readonly ttl: string | undefined;
 };
 
-const text = v.string();
-const list = <T extends v.GenericSchema>(item: T) => v.optional(v.array(item), []);
-const items = list(v.object({ key: text, path: text }));
-
-const containerSchema = v.object({
-  name: text,
-  image: v.optional(text, ''),
-  command: list(text),
-  args: list(text),
-  env: list(
-    v.object({
-      name: text,
-      value: v.optional(text),
-      valueFrom: v.optional(v.object({ secretKeyRef: v.optional(v.object({ name: text, key: text })) })),
-    }),
-  ),
-  envFrom: list(v.unknown()),
-  volumeMounts: list(v.object({ name: text, mountPath: text, subPath: v.optional(text, '') })),
-});
-const volumeSchema = v.object({
-  name: text,
-  secret: v.optional(v.object({ secretName: text, items })),
-  projected: v.optional(
-    v.object({ sources: list(v.object({ secret: v.optional(v.object({ name: text, items })) })) }),
-  ),
-});
-const podSpecSchema = v.object({ containers: v.array(containerSchema), volumes: list(volumeSchema) });
-
-type Container = v.InferOutput<typeof containerSchema>;
-type Volume = v.InferOutput<typeof volumeSchema>;
-
 /** Reads the container `etcd`, or else the first container. */
-export function readForeignEtcdContainer(podSpec: unknown): ForeignEtcdContainer {
-  const { containers, volumes } = v.parse(podSpecSchema, podSpec);
-  const container =
-    containers.find(({ name }) => name === 'etcd') ??
-    containers[0] ??
-    v.parse(containerSchema, { name: 'etcd' });
-  const variableOf = (name: string) => container.env.findLast((each) => each.name === name);
+export function readForeignEtcdContainer(podSpec: PodSpec | undefined): ForeignEtcdContainer {
+  const { containers = [], volumes = [] } = podSpec ?? {};
+  const container = containers.find(({ name }) => name === 'etcd') ?? containers[0] ?? { name: 'etcd' };
+  const { image = '', command = [], args = [], env = [], envFrom = [] } = container;
+  const variableOf = (name: string) => env.findLast((each) => each.name === name);
   const variableFor = (flag: string) => variableOf(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
   const expand = (value: string | undefined) =>
     value?.replaceAll(/\$\((\w+)\)/g, (reference, name) => variableOf(name)?.value ?? reference);
   const flagOf = (name: string): string | undefined => {
     const flag = new RegExp(`--${name}(?:[= ](?!--)["']?([^\\s"']+)|(?=\\s|$))`).exec(
-      [...container.command, ...container.args].join(' '),
+      [...command, ...args].join(' '),
     );
     return expand(flag === null ? variableFor(name)?.value : (flag[1] ?? 'true'));
   };
   const secretAt = (path: string | undefined) =>
     path === undefined ? undefined : findSecretEntry(container, volumes, path);
+  const password = variableOf('ETCD_ROOT_PASSWORD')?.valueFrom?.secretKeyRef;
   return {
     name: container.name,
-    image: container.image,
+    image,
     hasVariable: (name) => variableOf(name) !== undefined,
     flagOf,
     mayHideFlag: (name) =>
       flagOf('config-file') !== undefined ||
-      (flagOf(name) === undefined && (variableFor(name) !== undefined || container.envFrom.length > 0)),
+      (flagOf(name) === undefined && (variableFor(name) !== undefined || envFrom.length > 0)),
     secretAt,
     rootPassword:
       secretAt(expand(variableOf('ETCD_ROOT_PASSWORD_FILE')?.value)) ??
-      variableOf('ETCD_ROOT_PASSWORD')?.valueFrom?.secretKeyRef,
+      (password && { name: password.name ?? '', key: password.key }),
   };
 }
 
@@ -103,8 +71,8 @@ export function parseJwtFlag(flag: string | undefined): JwtFlag | undefined {
 }
 
 function findSecretEntry(
-  { volumeMounts }: Container,
-  volumes: readonly Volume[],
+  { volumeMounts = [] }: Container,
+  volumes: readonly PodVolume[],
   path: string,
 ): SecretEntry | undefined {
   // A mount hides the mounts above it.
@@ -115,15 +83,15 @@ function findSecretEntry(
   if (found === undefined) {
     return undefined;
   }
-  const file = posix.join(found.mount.subPath, found.below);
+  const file = posix.join(found.mount.subPath ?? '', found.below);
   const { secret, projected } = volumes.find(({ name }) => name === found.mount.name) ?? {};
   const sources = secret
     ? [{ name: secret.secretName, items: secret.items }]
     : (projected?.sources ?? []).flatMap((source) => source.secret ?? []);
-  const listed = sources.flatMap(({ name, items: all }) =>
-    all.filter((item) => posix.normalize(item.path) === file).map(({ key }) => ({ name, key })),
+  const listed = sources.flatMap(({ name = '', items = [] }) =>
+    items.filter((item) => posix.normalize(item.path) === file).map(({ key }) => ({ name, key })),
   );
   // A source without items has a file for each entry, so the file could come from any such source.
-  const [only, ...others] = sources.filter((source) => source.items.length === 0);
-  return listed.at(-1) ?? (only && others.length === 0 ? { name: only.name, key: file } : undefined);
+  const [only, ...others] = sources.filter((source) => !source.items?.length);
+  return listed.at(-1) ?? (only?.name && others.length === 0 ? { name: only.name, key: file } : undefined);
 }

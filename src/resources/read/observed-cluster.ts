@@ -2,9 +2,9 @@
  * The observed state of one cluster at one point in time. All plans and the status are pure functions of this state.
  */
 
+import type { ClaimSpec } from '../../adapters/kube/kubernetes-models.ts';
 import type { Takeover } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
-import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { SchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
@@ -136,7 +136,7 @@ export type ObservedClaim = {
   /** Whether the PVC was ever bound to a volume. A PVC that was never bound holds no data. */
   readonly hasVolume: boolean;
   /** The spec of the PVC. Set only while the PVC is unbound. */
-  readonly pendingSpec?: PassThrough;
+  readonly pendingSpec?: ClaimSpec;
   /** Why the PVC is not bound, such as a StorageClass that does not exist, from a recent Event. */
   readonly problem?: PodProblem;
   /** Set if the PVC lacks the annotations that stop Argo CD from deleting it. */

@@ -1,7 +1,8 @@
 /** The parts of an EtcdBackup that the operator caches. */
 
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
+import type { UncheckedObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP_SCHEMA } from '../../api/generated/etcd-backup-schema.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { BACKUP_RULES } from '../../api/validation/backup-rules.ts';
@@ -38,7 +39,7 @@ export type CachedBackup = {
   readonly precedes?: string;
 };
 
-export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedBackup {
+export function readBackup({ metadata, spec = {}, status }: LiveObject<UncheckedObject>): CachedBackup {
   const { fields, fault } = pickValidFields(ETCD_BACKUP_SCHEMA, 'spec', spec);
   const violated =
     fault === undefined

@@ -1,5 +1,6 @@
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { REVOKE_TAKEOVER_ANNOTATION } from '../../api/annotations.ts';
+import type { UncheckedObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER_SCHEMA } from '../../api/generated/etcd-cluster-schema.ts';
 import type { Takeover } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
@@ -12,14 +13,14 @@ import type { TypedCluster } from './observed-cluster.ts';
  * validation rules catch values that have the correct type but are invalid, before any object is built.
  * Managed fields are dropped, because they are unused and as large as the rest of the object.
  */
-export function readCluster({ metadata, spec = {}, status }: LiveObject): TypedCluster {
-  const { managedFields: _, ...trimmedMetadata } = metadata as typeof metadata & { managedFields?: unknown };
+export function readCluster({ metadata, spec = {}, status }: LiveObject<UncheckedObject>): TypedCluster {
+  const { managedFields: _, ...trimmedMetadata } = metadata;
   const validSpec = pickValidFields(ETCD_CLUSTER_SCHEMA, 'spec', spec);
   const validStatus = pickValidFields(ETCD_CLUSTER_SCHEMA, 'status', status);
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdCluster',
-    metadata: trimmedMetadata,
+    metadata: trimmedMetadata as EtcdCluster['metadata'],
     spec: validSpec.fields as EtcdCluster['spec'],
     ...(status === undefined ? {} : { status: validStatus.fields as NonNullable<EtcdCluster['status']> }),
     ...(validSpec.fault === undefined ? {} : { fault: validSpec.fault }),

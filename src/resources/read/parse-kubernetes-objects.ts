@@ -4,6 +4,15 @@
  */
 
 import * as v from 'valibot';
+import type {
+  ClaimSpec,
+  ConfigMap,
+  PersistentVolumeClaim,
+  Pod,
+  PodCondition,
+  StatefulSet,
+} from '../../adapters/kube/kubernetes-models.ts';
+import { maybe, schemaFor } from '../../adapters/kube/object-schema.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
@@ -15,7 +24,7 @@ import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete-annotation.ts';
 import type { ObservedClaim, ObservedPod, ObservedRecord, ObservedStatefulSet } from './observed-cluster.ts';
-import { findPodProblem, maybe, type PodCondition, podStatusSchema } from './why-pod-is-not-running.ts';
+import { findPodProblem } from './why-pod-is-not-running.ts';
 
 /** A Pod without its agent's report. */
 export type PodFacts = Omit<ObservedPod, 'agent'>;
@@ -44,19 +53,21 @@ const metadataSchema = v.object({
   annotations: texts,
 });
 
-const statefulSetSchema = v.object({
-  metadata: metadataSchema,
-  spec: v.object({
-    replicas: maybe(v.number()),
-    template: maybe(
-      v.object({
-        metadata: maybe(v.object({ labels: texts, annotations: texts })),
-        spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: text, image: text }))) })),
-      }),
-    ),
+const statefulSetSchema = schemaFor<StatefulSet>()(
+  v.object({
+    metadata: metadataSchema,
+    spec: v.object({
+      replicas: maybe(v.number()),
+      template: maybe(
+        v.object({
+          metadata: maybe(v.object({ labels: texts, annotations: texts })),
+          spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: text, image: text }))) })),
+        }),
+      ),
+    }),
+    status: maybe(v.object({ observedGeneration: maybe(v.number()), updateRevision: text })),
   }),
-  status: maybe(v.object({ observedGeneration: maybe(v.number()), updateRevision: text })),
-});
+);
 
 /** Reads a StatefulSet. Its revision is known only after its controller has observed the current template. */
 export function readStatefulSet(object: unknown): ObservedStatefulSet | undefined {
@@ -74,8 +85,7 @@ export function readStatefulSet(object: unknown): ObservedStatefulSet | undefine
     replicas: spec.replicas ?? 1,
     updateRevision: (isObserved ? status?.updateRevision : undefined) ?? null,
     templateVersion: versionIn(spec.template?.metadata?.labels),
-    templateImage:
-      spec.template?.spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
+    templateImage: spec.template?.spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image,
     tls: tlsModeIn(spec.template?.metadata?.annotations?.[TLS_ANNOTATION]),
     deleting: isDeleting(metadata),
     volumesToDelete: volumesToDeleteIn(metadata.annotations?.[VOLUMES_TO_DELETE_ANNOTATION]),
@@ -83,11 +93,44 @@ export function readStatefulSet(object: unknown): ObservedStatefulSet | undefine
   };
 }
 
-const podSchema = v.object({
-  metadata: metadataSchema,
-  spec: maybe(v.object({ nodeName: text })),
-  status: maybe(podStatusSchema),
+const terminated = maybe(v.object({ reason: text, finishedAt: text }));
+
+const containerStatusSchema = v.object({
+  name: v.string(),
+  ready: maybe(v.boolean()),
+  state: maybe(
+    v.object({
+      waiting: maybe(v.object({ reason: text, message: text })),
+      running: maybe(v.object({})),
+      terminated,
+    }),
+  ),
+  lastState: maybe(v.object({ terminated })),
 });
+const conditionSchema = v.object({
+  type: v.string(),
+  status: v.string(),
+  reason: text,
+  message: text,
+  lastTransitionTime: text,
+});
+const podStatusSchema = v.object({
+  phase: text,
+  reason: text,
+  message: text,
+  podIP: text,
+  conditions: maybe(v.array(conditionSchema)),
+  initContainerStatuses: maybe(v.array(containerStatusSchema)),
+  containerStatuses: maybe(v.array(containerStatusSchema)),
+});
+
+const podSchema = schemaFor<Pod>()(
+  v.object({
+    metadata: metadataSchema,
+    spec: maybe(v.object({ nodeName: text })),
+    status: maybe(podStatusSchema),
+  }),
+);
 
 /** Reads a Pod, or returns undefined if it does not belong to this cluster's StatefulSet. */
 export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefined {
@@ -119,8 +162,8 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     revision: metadata.labels?.[REVISION_LABEL],
     version: versionIn(metadata.labels),
     tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),
-    nodeName: spec?.nodeName ?? undefined,
-    podIP: status?.podIP ?? undefined,
+    nodeName: spec?.nodeName,
+    podIP: status?.podIP,
     problem: status == null ? undefined : findPodProblem(status),
   };
 }
@@ -145,19 +188,21 @@ const PROVISIONED = [
 ] as const;
 /** Set on a bound PVC that was created without `volumeName`. */
 const MATCHED = 'pv.kubernetes.io/bound-by-controller';
-const claimSchema = v.object({
-  metadata: metadataSchema,
-  spec: maybe(
-    v.looseObject({
-      volumeName: text,
-      storageClassName: text,
-      dataSource: maybe(v.object({})),
-      dataSourceRef: maybe(v.object({})),
-      resources: maybe(v.object({ requests: quantities })),
-    }),
-  ),
-  status: maybe(v.object({ capacity: quantities })),
-});
+const claimSchema = schemaFor<PersistentVolumeClaim>()(
+  v.object({
+    metadata: metadataSchema,
+    spec: maybe(
+      v.looseObject({
+        volumeName: text,
+        storageClassName: text,
+        dataSource: maybe(v.object({})),
+        dataSourceRef: maybe(v.object({})),
+        resources: maybe(v.object({ requests: quantities })),
+      }),
+    ),
+    status: maybe(v.object({ capacity: quantities })),
+  }),
+);
 
 /** Reads a PVC, or returns undefined if it does not belong to this cluster's StatefulSet. */
 export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim | undefined {
@@ -183,7 +228,7 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
           ? { isMatched: true }
           : {}),
         hasVolume,
-        ...(hasVolume || spec == null ? {} : { pendingSpec: spec }),
+        ...(hasVolume || spec == null ? {} : { pendingSpec: spec as ClaimSpec }),
         ...(Object.keys(ARGO_CD_NO_PRUNE_ANNOTATIONS).every(
           (name) => metadata.annotations?.[name] !== undefined,
         )
@@ -195,10 +240,12 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
       };
 }
 
-const recordSchema = v.object({
-  metadata: v.object({ resourceVersion: v.string() }),
-  data: maybe(v.record(v.string(), v.string())),
-});
+const recordSchema = schemaFor<ConfigMap>()(
+  v.object({
+    metadata: v.object({ resourceVersion: v.string() }),
+    data: maybe(v.record(v.string(), v.string())),
+  }),
+);
 
 /** Reads the formation record from its ConfigMap. Pass undefined if the ConfigMap does not exist. */
 export function readRecord(object: unknown): ObservedRecord {

@@ -1,8 +1,9 @@
 /** The parts of an EtcdRestore that the operator caches. */
 
 import { createHash } from 'node:crypto';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { RESTORE_FINALIZER } from '../../api/annotations.ts';
+import type { UncheckedObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../api/generated/etcd-restore-schema.ts';
 import type { EtcdRestoreSpec, EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
@@ -29,7 +30,7 @@ export type CachedRestore = {
   readonly status: EtcdRestoreStatus;
 };
 
-export function readRestore({ metadata, spec = {}, status }: LiveObject): CachedRestore {
+export function readRestore({ metadata, spec = {}, status }: LiveObject<UncheckedObject>): CachedRestore {
   const { fields, fault } = pickValidFields(ETCD_RESTORE_SCHEMA, 'spec', spec);
   const violated =
     fault === undefined

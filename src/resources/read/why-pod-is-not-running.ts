@@ -1,5 +1,6 @@
 /** Determines from a Pod's status why the Pod is not running. */
-import * as v from 'valibot';
+
+import type { ContainerState, PodStatus } from '../../adapters/kube/kubernetes-models.ts';
 import type { PodProblem } from './observed-cluster.ts';
 
 /** The kubelet's waiting reasons for a container that will not start without intervention. */
@@ -15,50 +16,15 @@ const STUCK_REASONS: ReadonlySet<string> = new Set([
   'CrashLoopBackOff',
 ]);
 
-/**
- * Makes a schema lenient: Kubernetes omits empty fields, some clients set them to null, and invalid values are dropped.
- */
-export function maybe<S extends v.GenericSchema>(schema: S) {
-  return v.fallback(v.nullish(schema), undefined);
-}
+type ContainerFacts = { readonly name: string; readonly state?: Pick<ContainerState, 'waiting'> | undefined };
 
-const text = maybe(v.string());
-const terminated = maybe(v.object({ reason: text, finishedAt: text }));
-
-const containerStatusSchema = v.object({
-  name: v.string(),
-  ready: maybe(v.boolean()),
-  state: maybe(
-    v.object({
-      waiting: maybe(v.object({ reason: text, message: text })),
-      running: maybe(v.object({})),
-      terminated,
-    }),
-  ),
-  lastState: maybe(v.object({ terminated })),
-});
-const conditionSchema = v.object({
-  type: v.string(),
-  status: v.string(),
-  reason: text,
-  message: text,
-  lastTransitionTime: text,
-});
-export const podStatusSchema = v.object({
-  phase: text,
-  reason: text,
-  message: text,
-  podIP: text,
-  conditions: maybe(v.array(conditionSchema)),
-  initContainerStatuses: maybe(v.array(containerStatusSchema)),
-  containerStatuses: maybe(v.array(containerStatusSchema)),
-});
-
-type PodStatus = v.InferOutput<typeof podStatusSchema>;
-export type PodCondition = v.InferOutput<typeof conditionSchema>;
+type StatusFacts = Pick<PodStatus, 'phase' | 'reason' | 'message' | 'conditions'> & {
+  readonly initContainerStatuses?: readonly ContainerFacts[] | undefined;
+  readonly containerStatuses?: readonly ContainerFacts[] | undefined;
+};
 
 /** Returns why the Pod cannot run, or undefined if nothing prevents it from running. */
-export function findPodProblem(status: PodStatus): PodProblem | undefined {
+export function findPodProblem(status: StatusFacts): PodProblem | undefined {
   if (status.phase === 'Failed') {
     return { reason: status.reason ?? 'PodFailed', message: status.message ?? 'The Pod has failed.' };
   }

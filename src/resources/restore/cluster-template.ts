@@ -47,7 +47,7 @@ function findUnknownField(value: unknown, path: string): string | undefined {
     Object.keys(ETCD_CLUSTER_SCHEMA).some((each) => each.startsWith(`${path}.`)) && !isKnown(`${path}.*`);
   const children = Array.isArray(value)
     ? value.map((item) => [`${path}[]`, item] as const)
-    : Object.entries(hasFields ? Object(value) : {}).map(
+    : Object.entries(hasFields ? (value ?? {}) : {}).map(
         ([name, field]) => [`${path}.${name}`, field] as const,
       );
   return children.map(([at, child]) => findUnknownField(child, at)).find((each) => each !== undefined);

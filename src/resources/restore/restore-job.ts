@@ -1,11 +1,13 @@
+import type { Job, PolicyRule } from '../../adapters/kube/kubernetes-models.ts';
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
+import { jobRbacObjects } from '../backup/backup-rbac.ts';
 import { secretSourcesOf } from '../backup/credential-mount-paths.ts';
 import type { JobPod } from '../backup/job-pod.ts';
-import { type JobSpec, jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
+import { jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
 import { identityTemplateOf, storeOf } from '../backup/pod-cloud-identity.ts';
 import type { StoreConfig } from '../backup/store-config.ts';
@@ -59,8 +61,6 @@ export type ResolvedRestore = {
   readonly settings: ResourceSettings;
 };
 
-type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };
-
 /** Returns the name of the restore Job, and of its ServiceAccount, Role and RoleBinding. */
 export function restoreJobNameOf(restore: string): string {
   return `${restore}-restore`;
@@ -75,32 +75,12 @@ export function targetDigestOf({ target, cluster, options }: ResolvedRestore): s
 
 /** Builds the ServiceAccount, Role, RoleBinding and Job of a restore. */
 export function restoreObjects(resolved: ResolvedRestore): readonly AppliedObject[] {
-  const { restore } = resolved;
-  const metadata = metadataOf(resolved);
-  const group = 'rbac.authorization.k8s.io';
-  const rbacObjects: readonly (AppliedObject & Readonly<Record<string, unknown>>)[] = [
-    ...(resolved.serviceAccountName === undefined
-      ? [{ apiVersion: 'v1', kind: 'ServiceAccount', metadata, automountServiceAccountToken: false }]
-      : []),
-    {
-      apiVersion: `${group}/v1`,
-      kind: 'Role',
-      metadata,
-      rules: restoreRules(restore.name),
-    },
-    {
-      apiVersion: `${group}/v1`,
-      kind: 'RoleBinding',
-      metadata,
-      roleRef: { apiGroup: group, kind: 'Role', name: metadata.name },
-      subjects: [{ kind: 'ServiceAccount', name: resolved.serviceAccountName ?? metadata.name }],
-    },
-  ];
-  return [...rbacObjects, jobOf(resolved)];
+  const rules = restoreRules(resolved.restore.name);
+  return [...jobRbacObjects(metadataOf(resolved), resolved.serviceAccountName, rules), jobOf(resolved)];
 }
 
 /** Returns the RBAC rules of a restore Job, which may only report its status. */
-export function restoreRules(restore: string) {
+export function restoreRules(restore: string): readonly PolicyRule[] {
   return [
     {
       apiGroups: ['etcd.etcd.io'],
@@ -133,7 +113,7 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
   return { ...restoreLabelsOf(cluster), 'app.kubernetes.io/managed-by': MANAGED_BY };
 }
 
-function jobOf(resolved: ResolvedRestore): Job {
+function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
   const { cluster, encryption, pick, restore, settings, target, options } = resolved;
   const buildsData = options?.stage !== 'inspect';
   const isSecure = cluster.tls.client !== 'plain';

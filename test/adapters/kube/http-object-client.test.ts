@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ResourceType } from '../../../src/adapters/kube/resource-type.ts';
+import type { AnyObject } from '../../support/any-object.ts';
 import { aLiveObject, aPage, aStatus } from '../../support/scripted-api-server.ts';
 import { openObjectApi } from '../../support/scripted-object-api.ts';
 
-const SETS: ResourceType = { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' };
-const NODES: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
+const SETS: ResourceType<AnyObject> = { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' };
+const NODES: ResourceType<AnyObject> = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
 const SET = { namespace: 'ns', name: 'a' };
 const SET_PATH = '/apis/apps/v1/namespaces/ns/statefulsets/a';
 

@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { pluralInPath, type ResourceType, resourcePath } from '../../../src/adapters/kube/resource-type.ts';
+import type { AnyObject } from '../../support/any-object.ts';
 
-const POD: ResourceType = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
-const LEASE: ResourceType = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', plural: 'leases' };
+const POD: ResourceType<AnyObject> = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
+const LEASE: ResourceType<AnyObject> = {
+  apiVersion: 'coordination.k8s.io/v1',
+  kind: 'Lease',
+  plural: 'leases',
+};
 
 describe('the path of an object', () => {
   it('yields its plural, for objects and collections, with and without a namespace', () => {

@@ -1,7 +1,6 @@
 /** Watches the objects of one namespace, and lets tests wait for a state. */
 
 import { createReflector, type Reflector } from '../../../src/adapters/controller-runtime/cache/reflector.ts';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader } from '../../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../../src/api/custom-resource-kinds.ts';
@@ -10,12 +9,13 @@ import { type FormationRecord, parseFormationRecord } from '../../../src/model/c
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import { readCluster } from '../../../src/resources/read/parse-cluster-resource.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
+import type { AnyLiveObject, AnyObject } from '../../support/any-object.ts';
 import { seededRandom } from '../../support/test-seed.ts';
 import { describeView } from './describe-view.ts';
 import { type EventView, eventView } from './event-view.ts';
 import { type PodView, podView } from './pod-view.ts';
 
-const EVENT: ResourceType = { apiVersion: 'v1', kind: 'Event', plural: 'events' };
+const EVENT: ResourceType<AnyObject> = { apiVersion: 'v1', kind: 'Event', plural: 'events' };
 const FOLLOWED = [ETCD_CLUSTER, POD, CLAIM, CONFIG_MAP, STATEFUL_SET, EVENT] as const;
 
 /** The default timeout of a wait. Its only purpose is to turn a hang into a failure. */
@@ -27,7 +27,7 @@ export type ObservedChange = {
   readonly kind: string;
   readonly name: string;
   readonly change: 'added' | 'changed' | 'removed';
-  readonly object: LiveObject;
+  readonly object: AnyLiveObject;
 };
 
 export type NamespaceView = {
@@ -43,7 +43,7 @@ export type NamespaceView = {
   readonly claims: () => ReadonlyMap<string, string>;
   /** Returns the formation record, or undefined if it is missing or invalid. */
   readonly record: (cluster: string) => FormationRecord | undefined;
-  readonly statefulSet: (name: string) => LiveObject | undefined;
+  readonly statefulSet: (name: string) => AnyLiveObject | undefined;
   readonly events: () => readonly EventView[];
   /** Calls `evaluate` after every change, and resolves with its first result that is neither undefined nor false. */
   readonly until: <T>(what: string, check: () => T | undefined | false, timeoutMs?: number) => Promise<T>;
@@ -75,11 +75,11 @@ export async function openNamespaceView(
   void Promise.all(running);
   await Promise.all([...reflectors.values()].map((reflector) => reflector.whenSynced(signal)));
   signal.throwIfAborted();
-  const all = (type: ResourceType): readonly LiveObject[] =>
+  const all = (type: ResourceType): readonly AnyLiveObject[] =>
     (reflectors.get(type)?.all() ?? [])
       .map(({ value }) => value)
       .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-  const get = (type: ResourceType, name: string): LiveObject | undefined =>
+  const get = (type: ResourceType, name: string): AnyLiveObject | undefined =>
     reflectors.get(type)?.get(namespace, name)?.value;
   const facts = factsOf(all, get);
   const view: NamespaceView = {
@@ -99,11 +99,13 @@ export async function openNamespaceView(
 type Facts = Omit<NamespaceView, 'namespace' | 'history' | 'onSeen' | 'until' | 'describe'>;
 
 function factsOf(
-  all: (type: ResourceType) => readonly LiveObject[],
-  get: (type: ResourceType, name: string) => LiveObject | undefined,
+  all: (type: ResourceType) => readonly AnyLiveObject[],
+  get: (type: ResourceType, name: string) => AnyLiveObject | undefined,
 ): Facts {
-  const parsed = <T>(object: LiveObject | undefined, parse: (object: LiveObject) => T): T | undefined =>
-    object === undefined ? undefined : parse(object);
+  const parsed = <T>(
+    object: AnyLiveObject | undefined,
+    parse: (object: AnyLiveObject) => T,
+  ): T | undefined => (object === undefined ? undefined : parse(object));
   return {
     cluster: (name) => parsed(get(ETCD_CLUSTER, name), readCluster),
     clusters: () => all(ETCD_CLUSTER).map(readCluster),
@@ -120,7 +122,7 @@ function factsOf(
 }
 
 /** Returns whether the labels are those of a member. Backup and restore Pods can also have the cluster label. */
-function isMemberOf(cluster: string, labels: LiveObject['metadata']['labels']): boolean {
+function isMemberOf(cluster: string, labels: AnyLiveObject['metadata']['labels']): boolean {
   return labels?.[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/component'] === 'database';
 }
 
@@ -131,8 +133,8 @@ function followType(
   type: ResourceType,
   namespace: string,
   recordChange: (seen: ObservedChange) => void,
-): Reflector<LiveObject> {
-  return createReflector<LiveObject>({
+): Reflector<AnyLiveObject> {
+  return createReflector<AnyLiveObject>({
     reader,
     type,
     namespaces: [namespace],
@@ -181,7 +183,7 @@ async function waitUntil<T>(
   });
 }
 
-function recordIn(configMap: LiveObject | undefined): FormationRecord | undefined {
+function recordIn(configMap: AnyLiveObject | undefined): FormationRecord | undefined {
   const data = configMap?.['data'];
   const text = typeof data === 'object' && data !== null && 'record' in data ? data.record : undefined;
   const record = typeof text === 'string' ? parseFormationRecord(text) : undefined;

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { replacePod } from '../../../src/jobs/defrag/replace-pod.ts';
+import type { AnyModel } from '../../support/any-object.ts';
 
 const POD = { namespace: 'shop', name: 'demo-1' };
 
-function aPod(uid: string, isReady: boolean): Outcome<LiveObject> {
+function aPod(uid: string, isReady: boolean): Outcome<AnyModel> {
   const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False' }];
   const metadata = { ...POD, uid, resourceVersion: '1' };
   return { kind: 'done', value: { metadata, status: { conditions } } };
 }
 
 /** Returns a fake API that answers successive Pod reads with `reads`, and an eviction with `answer`. */
-function anApi(reads: readonly Outcome<LiveObject>[], answer: Outcome<'accepted'>) {
+function anApi(reads: readonly Outcome<AnyModel>[], answer: Outcome<'accepted'>) {
   const left = [...reads];
   const evicted: string[] = [];
   return {
@@ -30,7 +30,7 @@ const ACCEPTED: Outcome<'accepted'> = { kind: 'done', value: 'accepted' };
 
 describe('replacing the Pod of a member', () => {
   it('waits until a new Pod with the same name is ready', async (t) => {
-    const gone: Outcome<LiveObject> = { kind: 'not-found', message: 'no such Pod' };
+    const gone: Outcome<AnyModel> = { kind: 'not-found', message: 'no such Pod' };
     const api = anApi([aPod('a', true), aPod('a', true), gone, aPod('b', false), aPod('b', true)], ACCEPTED);
     assert.deepEqual(await replacePod(api, POD, 60_000, t.signal), { kind: 'replaced' });
     assert.deepEqual(api.evicted, ['a']);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { removeOwnedObject } from '../../../src/operator/backup/owned-objects.ts';
 import { DEPLOYMENT } from '../../../src/resources/kubernetes-resource-kinds.ts';
+import type { AnyLiveObject, AnyModel } from '../../support/any-object.ts';
 
 const BACKUP = { namespace: 'team', uid: 'uid-b' };
 const NEVER = new AbortController().signal;
@@ -16,10 +16,10 @@ async function removedOf(owner: string): Promise<readonly unknown[]> {
       uid: 'uid-d',
       ownerReferences: [{ kind: 'EtcdBackup', name: 'x', uid: owner }],
     },
-  } as unknown as LiveObject;
+  } as unknown as AnyLiveObject;
   await removeOwnedObject(
     {
-      reader: { read: async () => ({ kind: 'done', value }) },
+      reader: { read: async () => ({ kind: 'done', value: value as AnyModel }) },
       writer: {
         remove: async (_, { name }, { uid }) => {
           removed.push([name, uid]);

@@ -25,7 +25,7 @@ function aPod(status: object, { ageSeconds = 60, spec = {} } = {}): CachedJobPod
   };
   return readJobPod({
     metadata: { ...metadata, labels: jobPodLabelsOf('demo', 'one', 'backup') },
-    spec,
+    spec: { containers: [], ...spec },
     status,
   });
 }

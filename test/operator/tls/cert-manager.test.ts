@@ -1,13 +1,13 @@
 /** Tests certificates from cert-manager, against a fake that stores Certificates like an API server with its CRDs. */
 import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { Failure } from '../../../src/adapters/kube/api-call-outcome.ts';
-import type { KubeObject } from '../../../src/adapters/kube/kube-object.ts';
+import type { Failure, Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
 import type { ObjectWriter } from '../../../src/adapters/kube/object-client-interface.ts';
 import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
 import type { CertificateOutcome } from '../../../src/operator/tls/certificate-reconciler.ts';
+import type { AnyModel, AnyObject } from '../../support/any-object.ts';
 import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './tls-cluster-fixture.ts';
 
 const TLS: TlsSpec = { issuerRef: { name: 'house', kind: 'ClusterIssuer' } };
@@ -35,11 +35,11 @@ before(async () => {
 });
 
 function aClusterWith(t: TestContext, tls: TlsSpec = TLS) {
-  const requested = new Map<string, KubeObject>();
+  const requested = new Map<string, AnyObject>();
   let refusal: Failure | undefined;
   let notReadyMessage: string | undefined = 'Issuer house is not there';
   const writer: Pick<ObjectWriter, 'apply'> = {
-    apply: async (_, object) => {
+    apply: async (_, object): Promise<Outcome<AnyModel>> => {
       if (refusal !== undefined) {
         return refusal;
       }

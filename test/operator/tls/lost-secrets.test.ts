@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { CLIENT_RELOAD_MS, MISSING_SECRET_GRACE_MS } from '../../../src/operator/tls/plan-ca-rotation.ts';
+import type { AnyLiveObject } from '../../support/any-object.ts';
 import { aTlsCluster } from './tls-cluster-fixture.ts';
 
 /** The interval at which the reconciler checks operator-issued Secrets again. */
 const POLL_MS = 600_000;
 
-function without({ data }: LiveObject, lost: string): unknown {
+function without({ data }: AnyLiveObject, lost: string): unknown {
   return Object.fromEntries(Object.entries(data as object).filter(([key]) => key !== lost));
 }
 
@@ -18,7 +18,7 @@ describe('the certificate reconciler after Secrets were lost', () => {
     const { reconcile, join, records, textOf, advance } = aTlsCluster(t);
     await reconcile();
     join();
-    const before = records.get('demo-ca') as LiveObject;
+    const before = records.get('demo-ca') as AnyLiveObject;
     for (const damaged of [
       undefined,
       { ...before, data: {} },
@@ -95,7 +95,7 @@ describe('the certificate reconciler after Secrets were lost', () => {
     records.put('demo-peer-tls', undefined);
     advance(POLL_MS);
     await reconcile();
-    const corrupted = records.get('demo-server-tls') as LiveObject;
+    const corrupted = records.get('demo-server-tls') as AnyLiveObject;
     records.put('demo-server-tls', { ...corrupted, data: { 'tls.crt': 'bm9uc2Vuc2U=' } });
     advance(POLL_MS);
     await reconcile();

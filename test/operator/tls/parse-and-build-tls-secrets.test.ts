@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
-import type { KubeObject, LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { planLeaf } from '../../../src/adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
@@ -17,6 +16,7 @@ import {
   withoutKeyOf,
 } from '../../../src/operator/tls/cluster-ca.ts';
 import { objectNamesOf } from '../../../src/resources/object-names.ts';
+import type { AnyLiveObject, AnyObject } from '../../support/any-object.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');
 const DAY_MS = 86_400_000;
@@ -31,7 +31,7 @@ before(async () => {
   other = await issueCa('other', NOW_MS, 3650 * DAY_MS);
 });
 
-function asLive(object: KubeObject): LiveObject {
+function asLive(object: AnyObject): AnyLiveObject {
   return { ...object, metadata: { ...object.metadata, uid: 'u', resourceVersion: '1' } };
 }
 

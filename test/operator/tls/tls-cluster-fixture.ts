@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../../src/adapters/kube/object-client-interface.ts';
 import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
@@ -18,6 +17,7 @@ import { ownerReferenceOf } from '../../../src/resources/object-metadata.ts';
 import { objectNamesOf } from '../../../src/resources/object-names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';
+import type { AnyLiveObject } from '../../support/any-object.ts';
 import { seededRandom } from '../../support/test-seed.ts';
 
 export const START_MS = Date.parse('2026-05-01T12:00:00Z');
@@ -173,7 +173,7 @@ export function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-function aSecret(name: string, texts: Readonly<Record<string, string>>): LiveObject {
+function aSecret(name: string, texts: Readonly<Record<string, string>>): AnyLiveObject {
   const data = Object.fromEntries(
     Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
   );

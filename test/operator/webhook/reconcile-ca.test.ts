@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
+import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import {
@@ -11,6 +11,7 @@ import {
 } from '../../../src/operator/webhook/webhook-ca.ts';
 import { SECRET } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import { type FakeRecords, fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
+import type { AnyLiveObject, AnyModel } from '../../support/any-object.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');
 const SECRET_NAME = { namespace: 'here', name: 'ours' };
@@ -23,14 +24,14 @@ const LEAF = {
 };
 
 /** The empty Secret that the Helm chart creates. */
-const EMPTY_SECRET: LiveObject = {
+const EMPTY_SECRET: AnyLiveObject = {
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: { ...SECRET_NAME, uid: 'u', resourceVersion: '1', labels: { kept: 'yes' } },
   type: 'Opaque',
 };
 
-function recordsWith(secret?: LiveObject): FakeRecords {
+function recordsWith(secret?: AnyLiveObject): FakeRecords {
   const records = fakeRecords();
   records.put(SECRET_NAME.name, secret);
   return records;
@@ -75,7 +76,8 @@ describe('the CA of the webhook', () => {
       const first = await reconciledCa(records);
       // The second replica read the Secret before the first replica wrote it.
       const readings = [before];
-      const read: FakeRecords['read'] = async (...how) => readings.shift() ?? records.read(...how);
+      const read: FakeRecords['read'] = async (...how): Promise<Outcome<AnyModel>> =>
+        readings.shift() ?? records.read(...how);
       assert.deepEqual(await reconciledCa({ ...records, read }), first);
     }
   });

@@ -4,7 +4,6 @@ import type { AddressInfo } from 'node:net';
 import { before, describe, it, type TestContext } from 'node:test';
 import { Agent, request } from 'undici';
 import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import {
@@ -13,6 +12,7 @@ import {
   type ReviewOutcome,
 } from '../../../src/operator/webhook/webhook-server.ts';
 import { setServerTlsMaterial } from '../../../src/runtime/http-server-with-limits.ts';
+import type { AnyModel } from '../../support/any-object.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import { valueAt } from '../../support/real-api-server-client.ts';
 import { aReview } from './review-fixture.ts';
@@ -25,7 +25,7 @@ const LEAF = {
   lifeMs: 3_600_000,
 } as const;
 const EVEN = { metadata: { name: 'demo', namespace: 'here' }, spec: { size: 4 } };
-const NONE: Outcome<LiveObject> = { kind: 'not-found', message: 'no such ConfigMap' };
+const NONE: Outcome<AnyModel> = { kind: 'not-found', message: 'no such ConfigMap' };
 
 let ca: KeyPair;
 before(async () => {
@@ -37,7 +37,7 @@ type Send = (
   how?: { method?: 'GET' | 'POST'; path?: string },
 ) => Promise<readonly [number, string]>;
 
-async function serve(t: TestContext, limits: Outcome<LiveObject> = NONE, isReady = true): Promise<Send> {
+async function serve(t: TestContext, limits: Outcome<AnyModel> = NONE, isReady = true): Promise<Send> {
   const answer = createReviewHandler({
     reader: { read: async () => limits },
     limits: { namespace: 'operators', name: 'limits' },

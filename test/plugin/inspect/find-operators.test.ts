@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
+import type { ObjectPage } from '../../../src/adapters/kube/object-client-interface.ts';
 import { findOperators } from '../../../src/plugin/inspect/find-operators.ts';
+import type { AnyModel } from '../../support/any-object.ts';
 
 async function secretsAccessWith(args: readonly string[]): Promise<unknown> {
   const deployment = {
@@ -8,7 +11,7 @@ async function secretsAccessWith(args: readonly string[]): Promise<unknown> {
     spec: { template: { spec: { serviceAccountName: 'operator', containers: [{ args }] } } },
   };
   const api: Parameters<typeof findOperators>[0] = {
-    list: async () => ({
+    list: async (): Promise<Outcome<ObjectPage<AnyModel>>> => ({
       kind: 'done',
       value: { items: [deployment], resourceVersion: '1', continueToken: undefined },
     }),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { recognizeSource } from '../../../src/plugin/migrate/recognize-source.ts';
+import type { AnyLiveObject } from '../../support/any-object.ts';
 
 type Container = {
   readonly image?: string;
@@ -20,7 +21,7 @@ function recognize(
     resourceVersion: '1',
     ...fields,
   });
-  const pod = {
+  const pod: AnyLiveObject = {
     metadata: anObject({ name: 'etcd-0' }),
     spec: { ...spec, containers: [{ name: 'etcd', ...container }] },
     status: { podIP: '2001:db8::1' },

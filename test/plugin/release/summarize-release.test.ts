@@ -7,12 +7,16 @@ import { clusterReportOf } from '../../../src/plugin/output/status-output-data.t
 import { type ReleaseFacts, summarizeRelease } from '../../../src/plugin/release/summarize-release.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';
+import type { AnyLiveObject } from '../../support/any-object.ts';
 import { anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
 
 type Pod = ReleaseFacts['pods'][number];
 
 const STATUS = { ...anAgentStatus(), podUid: anInspectedPod(0).uid };
-const SET = { metadata: { name: 'demo', uid: 'set', resourceVersion: '1' }, spec: { replicas: 1 } };
+const SET: AnyLiveObject = {
+  metadata: { name: 'demo', uid: 'set', resourceVersion: '1' },
+  spec: { replicas: 1 },
+};
 
 function aRelease(pod: Partial<Pod> = {}, facts: Partial<ReleaseFacts> = {}) {
   const pods = [{ ...anInspectedPod(0), answer: { status: STATUS }, ...pod }];

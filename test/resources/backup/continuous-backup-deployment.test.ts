@@ -32,9 +32,9 @@ describe('the continuous backup Deployment', () => {
   it('selects its own Pod, and not those of the schedule’s Jobs', () => {
     const { spec } = archiveDeployment(aResolvedBackup());
     const { metadata } = podOf(spec.template);
-    const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec.template);
+    const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec?.template);
     const selects = (labels: Readonly<Record<string, string>>): boolean =>
-      Object.entries(spec.selector.matchLabels).every(([name, value]) => labels[name] === value);
+      Object.entries(spec.selector.matchLabels ?? {}).every(([name, value]) => labels[name] === value);
     assert.deepEqual([selects(metadata.labels), selects(job.metadata.labels)], [true, false]);
   });
 
@@ -56,7 +56,7 @@ describe('the continuous backup Deployment', () => {
   });
 
   it('is not enabled in the one-time backups that the schedule creates', () => {
-    const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec.template);
+    const job = podOf(backupCronJob(aResolvedBackup(), '0 2 * * *').spec.jobTemplate.spec?.template);
     assert.deepEqual(jobConfigIn(job).schedule?.runSpec, {
       clusterName: 'demo',
       storageType: 'Local',

@@ -31,9 +31,9 @@ function podsOf(
   const base = aResolvedBackup(spec);
   const resolved = { ...base, cluster: { ...base.cluster, ...cluster } };
   return [
-    backupCronJob(resolved, '@daily').spec.jobTemplate.spec.template,
+    backupCronJob(resolved, '@daily').spec.jobTemplate.spec?.template,
     archiveDeployment(resolved).spec.template,
-    drillCronJob(resolved, '@weekly').spec.jobTemplate.spec.template,
+    drillCronJob(resolved, '@weekly').spec.jobTemplate.spec?.template,
     checkJob(resolved).spec.template,
   ] as Template[];
 }
@@ -145,7 +145,7 @@ describe('the CronJobs of a schedule', () => {
         { ...resolved, settings: { ...resolved.settings, kubernetesMinor } },
         '0 2 * * 7',
       ).spec;
-      return [schedule, timeZone, jobTemplate.spec.podFailurePolicy !== undefined];
+      return [schedule, timeZone, jobTemplate.spec?.podFailurePolicy !== undefined];
     };
     assert.deepEqual([24, 25, 26].map(specOn), [
       ['CRON_TZ=Asia/Tokyo 0 2 * * 0', undefined, false],

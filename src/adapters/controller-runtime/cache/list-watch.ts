@@ -1,6 +1,6 @@
 import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import { failureText } from '../../kube/api-call-outcome.ts';
-import type { LiveObject } from '../../kube/kube-object.ts';
+import type { LiveObject } from '../../kube/kubernetes-models.ts';
 import type { ObjectReader, ObjectScope, WatchEnd } from '../../kube/object-client-interface.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
 import { type Change, keyOfObject, type ObjectStore } from './object-store.ts';

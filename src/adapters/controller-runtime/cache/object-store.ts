@@ -1,4 +1,4 @@
-import type { LiveObject } from '../../kube/kube-object.ts';
+import type { LiveObject } from '../../kube/kubernetes-models.ts';
 
 /** The last seen version of an object, reduced to the fields that its consumer needs. */
 export type CachedObject<T> = {

@@ -1,6 +1,6 @@
 import { pause } from '../../../runtime/abort-signals.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { LiveObject } from '../../kube/kube-object.ts';
+import type { LiveObject } from '../../kube/kubernetes-models.ts';
 import type { ObjectReader } from '../../kube/object-client-interface.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
 import { listAndWatch, type ReflectorNotification, type ReflectorTiming } from './list-watch.ts';

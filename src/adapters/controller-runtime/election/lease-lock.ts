@@ -1,8 +1,9 @@
 import * as v from 'valibot';
 import type { Clock } from '../../../runtime/clock.ts';
 import { failureText, type Outcome } from '../../kube/api-call-outcome.ts';
-import type { KubeObject, LiveObject } from '../../kube/kube-object.ts';
+import type { Lease, LiveObject } from '../../kube/kubernetes-models.ts';
 import type { RecordClient } from '../../kube/object-client-interface.ts';
+import { schemaFor } from '../../kube/object-schema.ts';
 import { LEASE } from '../../kube/resource-type.ts';
 
 export type LeaseLockOptions = {
@@ -30,7 +31,9 @@ export type Attempt =
  */
 export class LeaseLock {
   readonly #options: LeaseLockOptions;
-  #seen: { readonly lease: LiveObject; readonly record: LeaseRecord; readonly atMs: number } | undefined;
+  #seen:
+    | { readonly lease: LiveObject<Lease>; readonly record: LeaseRecord; readonly atMs: number }
+    | undefined;
 
   constructor(options: LeaseLockOptions) {
     this.#options = options;
@@ -110,7 +113,7 @@ export class LeaseLock {
     const { leases, namespace, name } = this.#options;
     const previous = this.#seen?.lease;
     const lease = writeLease({ namespace, name }, record, previous);
-    const written: Outcome<LiveObject> =
+    const written: Outcome<LiveObject<Lease>> =
       previous === undefined
         ? await leases.create(LEASE, lease, signal)
         : await leases.update(LEASE, lease, signal);
@@ -124,7 +127,7 @@ export class LeaseLock {
    * Records the Lease. Any change to its record restarts the wait, regardless of the timestamps in it. Reading the same
    * record again does not.
    */
-  #observe(lease: LiveObject): Attempt | undefined {
+  #observe(lease: LiveObject<Lease>): Attempt | undefined {
     const record = readLease(lease);
     if (record === undefined) {
       return { kind: 'failed', why: `the Lease ${this.#options.name} has an invalid spec` };
@@ -148,8 +151,8 @@ type LeaseRecord = {
 };
 
 /** Parses a Lease. Returns undefined if its spec is invalid. */
-export function readLease(lease: LiveObject): LeaseRecord | undefined {
-  const parsed = v.safeParse(specSchema, lease['spec'] ?? {});
+export function readLease(lease: LiveObject<Lease>): LeaseRecord | undefined {
+  const parsed = v.safeParse(specSchema, lease.spec ?? {});
   if (!parsed.success) {
     return undefined;
   }
@@ -170,14 +173,13 @@ export function readLease(lease: LiveObject): LeaseRecord | undefined {
 function writeLease(
   name: { readonly namespace: string; readonly name: string },
   record: LeaseRecord,
-  previous: LiveObject | undefined,
-): KubeObject {
-  const known = v.parse(looseSchema, previous?.['spec'] ?? {});
+  previous: LiveObject<Lease> | undefined,
+): Lease {
   return {
     ...previous,
     metadata: previous?.metadata ?? name,
     spec: {
-      ...known,
+      ...previous?.spec,
       holderIdentity: record.holder,
       leaseDurationSeconds: record.durationSeconds,
       acquireTime: record.acquireTime,
@@ -192,11 +194,12 @@ function microTime(timestamp: string): string {
   return timestamp.replace(/\.(\d{3})Z$/, '.$1000Z');
 }
 
-const looseSchema = v.looseObject({});
-const specSchema = v.object({
-  holderIdentity: v.nullish(v.string()),
-  leaseDurationSeconds: v.nullish(v.number()),
-  acquireTime: v.nullish(v.string()),
-  renewTime: v.nullish(v.string()),
-  leaseTransitions: v.nullish(v.number()),
-});
+const specSchema = schemaFor<NonNullable<Lease['spec']>>()(
+  v.object({
+    holderIdentity: v.nullish(v.string()),
+    leaseDurationSeconds: v.nullish(v.number()),
+    acquireTime: v.nullish(v.string()),
+    renewTime: v.nullish(v.string()),
+    leaseTransitions: v.nullish(v.number()),
+  }),
+);

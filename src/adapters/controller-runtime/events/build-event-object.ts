@@ -1,7 +1,7 @@
-import type { KubeObject } from '../../kube/kube-object.ts';
+import type { KubeEvent } from '../../kube/kubernetes-models.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
 
-export const EVENT: ResourceType = { apiVersion: 'v1', kind: 'Event', plural: 'events' };
+export const EVENT: ResourceType<KubeEvent> = { apiVersion: 'v1', kind: 'Event', plural: 'events' };
 
 /** The object that an Event is about; `kubectl describe` finds its Events by these fields. */
 export type EventSubject = {
@@ -34,7 +34,7 @@ export function writeEvent(
   details: EventDetails,
   { count, first, last }: EventCount,
   source: EventSource,
-): KubeObject {
+): KubeEvent {
   return {
     metadata: { name, namespace: eventNamespace(subject) },
     involvedObject: subject,

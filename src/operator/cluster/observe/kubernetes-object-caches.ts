@@ -4,12 +4,11 @@ import type { ReflectorNotification } from '../../../adapters/controller-runtime
 import { type Change, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../../adapters/controller-runtime/cache/reflector.ts';
 import type { QueueNotification } from '../../../adapters/controller-runtime/queue/work-queue.ts';
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type { ClaimTemplate, LiveObject, StatefulSet } from '../../../adapters/kube/kubernetes-models.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
-import type { PassThrough } from '../../../api/types/kubernetes.ts';
 import { ETCD_CONTAINER } from '../../../resources/etcd-container.ts';
 import {
   APPLIED_KINDS,
@@ -144,7 +143,7 @@ export function splitKey(key: string): [namespace: string | undefined, name: str
 /** The StatefulSet, with the volumeClaimTemplates that must be repeated when it is applied again. */
 type CachedSet = {
   readonly set: ObservedStatefulSet;
-  readonly claimTemplates: readonly PassThrough[] | undefined;
+  readonly claimTemplates: readonly ClaimTemplate[] | undefined;
   readonly claimTemplate: ObservedClaimTemplate | undefined;
 };
 
@@ -168,15 +167,8 @@ const MARK: CachedPart = { kind: 'mark' };
 export function toCachedPart(type: ResourceType, cluster: string, object: LiveObject): CachedPart {
   const parts = { cluster, claims: `${DATA_VOLUME}-${cluster}`, etcdContainer: ETCD_CONTAINER };
   switch (type) {
-    case STATEFUL_SET: {
-      const set = readStatefulSet(object);
-      return set === undefined
-        ? MARK
-        : {
-            kind: 'set',
-            value: { set, claimTemplates: claimTemplatesIn(object), claimTemplate: claimTemplateIn(object) },
-          };
-    }
+    case STATEFUL_SET:
+      return toCachedSet(object);
     case POD: {
       const value = readPod(object, parts);
       return value === undefined ? MARK : { kind: 'pod', value };
@@ -203,19 +195,18 @@ export function toCachedPart(type: ResourceType, cluster: string, object: LiveOb
   }
 }
 
-function claimTemplatesIn({ spec }: LiveObject): readonly PassThrough[] | undefined {
-  const templates = isRecord(spec) ? spec['volumeClaimTemplates'] : undefined;
-  return Array.isArray(templates) ? templates.filter(isRecord) : undefined;
+function toCachedSet(object: LiveObject<StatefulSet>): CachedPart {
+  const set = readStatefulSet(object);
+  const claimTemplates = object.spec?.volumeClaimTemplates;
+  return set === undefined
+    ? MARK
+    : { kind: 'set', value: { set, claimTemplates, claimTemplate: claimTemplateIn(object) } };
 }
 
-function claimTemplateIn(set: LiveObject): ObservedClaimTemplate | undefined {
-  const [template] = claimTemplatesIn(set) ?? [];
-  const { storageClassName, resources } = Object(template?.['spec']);
+function claimTemplateIn(set: LiveObject<StatefulSet>): ObservedClaimTemplate | undefined {
+  const [template] = set.spec?.volumeClaimTemplates ?? [];
+  const { storageClassName, resources } = template?.spec ?? {};
   const requestedBytes = parseQuantity(resources?.requests?.storage ?? 0) ?? 0;
   const createdAtMs = Date.parse(set.metadata.creationTimestamp ?? '');
   return template && { storageClassName, requestedBytes, createdAtMs };
-}
-
-function isRecord(value: unknown): value is PassThrough {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,7 +1,7 @@
 /** Builds a snapshot of one cluster from the cached objects and the agents' reports. */
 
+import type { ClaimTemplate } from '../../../adapters/kube/kubernetes-models.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
-import type { PassThrough } from '../../../api/types/kubernetes.ts';
 import { withTakeover } from '../../../cluster/desired-spec.ts';
 import { ORDINAL_MAX, ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObjectKey } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -37,7 +37,7 @@ export type ClusterObservation = ObservedCluster & {
   readonly name: string;
   readonly uid: string;
   /** The volumeClaimTemplates of the live StatefulSet. */
-  readonly claimTemplates: readonly PassThrough[] | undefined;
+  readonly claimTemplates: readonly ClaimTemplate[] | undefined;
   /** The names of bound PVCs that are older than the cluster, and so may hold another cluster's data. */
   readonly olderClaims: readonly string[];
   /**

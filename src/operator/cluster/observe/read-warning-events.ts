@@ -162,7 +162,7 @@ export async function readNewestWarning(
     return undefined;
   }
   const events = listed.value
-    .flatMap((item) => readEvent(item) ?? [])
+    .map(readEvent)
     .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
     .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));
   const newest = events.find(

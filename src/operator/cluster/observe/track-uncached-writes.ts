@@ -4,7 +4,7 @@
  * time, because a starting operator reads everything before it acts.
  */
 
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../../adapters/kube/kubernetes-models.ts';
 import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import type { ObservedPod, TypedCluster } from '../../../resources/read/observed-cluster.ts';
 

@@ -4,7 +4,8 @@
  */
 
 import * as v from 'valibot';
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type { KubeNode, LiveObject, PersistentVolume } from '../../../adapters/kube/kubernetes-models.ts';
+import { maybe, schemaFor } from '../../../adapters/kube/object-schema.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { hasQuorum } from '../../../cluster/members/find-unhealthy-members.ts';
 import type {
@@ -12,7 +13,6 @@ import type {
   ObservedCluster,
   ObservedPod,
 } from '../../../resources/read/observed-cluster.ts';
-import { maybe } from '../../../resources/read/why-pod-is-not-running.ts';
 
 export type StrandedMember = { readonly pod: ObservedPod; readonly claim: ObservedClaim };
 
@@ -52,26 +52,28 @@ const PER_NODE_LABELS: readonly string[] = [
  */
 const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
-const volumeSchema = v.object({
-  spec: v.object({
-    claimRef: v.object({ uid: v.string() }),
-    nodeAffinity: v.object({
-      required: v.object({
-        nodeSelectorTerms: v.strictTuple([
-          v.strictObject({
-            matchExpressions: v.strictTuple([
-              v.strictObject({
-                key: v.picklist(PER_NODE_LABELS),
-                operator: v.literal('In'),
-                values: v.strictTuple([v.string()]),
-              }),
-            ]),
-          }),
-        ]),
+const volumeSchema = schemaFor<PersistentVolume>()(
+  v.object({
+    spec: v.object({
+      claimRef: v.object({ uid: v.string() }),
+      nodeAffinity: v.object({
+        required: v.object({
+          nodeSelectorTerms: v.strictTuple([
+            v.strictObject({
+              matchExpressions: v.strictTuple([
+                v.strictObject({
+                  key: v.picklist(PER_NODE_LABELS),
+                  operator: v.literal('In'),
+                  values: v.strictTuple([v.string()]),
+                }),
+              ]),
+            }),
+          ]),
+        }),
       }),
     }),
   }),
-});
+);
 
 /**
  * Returns the label selector of the only node that has this PVC's volume. Returns undefined if the volume can move
@@ -87,9 +89,11 @@ export function nodeOfVolume(volume: LiveObject, claimUid: string): string | und
   return `${key}=${values[0]}`;
 }
 
-const nodeSchema = v.object({
-  spec: v.object({ taints: maybe(v.array(v.object({ key: v.string() }))) }),
-});
+const nodeSchema = schemaFor<KubeNode>()(
+  v.object({
+    spec: v.object({ taints: maybe(v.array(v.object({ key: v.string() }))) }),
+  }),
+);
 
 /** Returns whether the node has the out-of-service taint. */
 export function isOutOfService(node: LiveObject): boolean {

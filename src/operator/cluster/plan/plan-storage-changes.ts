@@ -1,10 +1,9 @@
 /** Plans the edits of `spec.storage` that delete no data: corrections before the first start, and expansions. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { ClaimSpec, ClaimTemplate } from '../../../adapters/kube/kubernetes-models.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
-import type { PassThrough } from '../../../api/types/kubernetes.ts';
 import { volumeSizeOf } from '../../../api/validation/storage-rules.ts';
-import type { ClaimTemplate } from '../../../resources/claim-template.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 // Storage settings can be corrected until a cluster is formed. A StatefulSet's volumeClaimTemplates and a PVC's
@@ -30,7 +29,7 @@ const COMPARED = ['accessModes', 'selector', 'storageClassName'] as const;
  */
 export function planStorageCorrection(
   observed: ObservedCluster,
-  live: readonly PassThrough[] | undefined,
+  live: readonly ClaimTemplate[] | undefined,
   desired: ClaimTemplate | undefined,
 ): StorageCorrection {
   const { statefulSet, claims } = observed;
@@ -81,30 +80,27 @@ function isMismatched(
   }
   // The API server fills in the default StorageClass, so if the spec names none, a PVC of any existing class may be
   // correct.
-  const isOfDefault = desired?.spec.storageClassName === undefined && !missing.includes(classOf(claim));
+  const isOfDefault = desired?.spec?.storageClassName === undefined && !missing.includes(classOf(claim));
   const spec = isOfDefault ? { ...pendingSpec, storageClassName: undefined } : pendingSpec;
   return desired === undefined || !isSameSpec(spec, desired);
 }
 
 function classOf({ pendingSpec }: ObservedClaim): unknown {
-  return pendingSpec?.['storageClassName'];
+  return pendingSpec?.storageClassName;
 }
 
-function isSameTemplate(live: PassThrough | undefined, desired: ClaimTemplate | undefined): boolean {
-  const spec = live?.['spec'];
-  return spec === undefined || desired === undefined
-    ? spec === desired
-    : isSameSpec(Object(spec) as PassThrough, desired);
+function isSameTemplate(live: ClaimTemplate | undefined, desired: ClaimTemplate | undefined): boolean {
+  const spec = live?.spec;
+  return spec === undefined || desired === undefined ? spec === desired : isSameSpec(spec, desired);
 }
 
 /**
  * Returns whether a PVC spec matches the template. A smaller request matches, because the PVC is expanded after
  * binding.
  */
-function isSameSpec(spec: PassThrough, { spec: desired }: ClaimTemplate): boolean {
-  const requests = Object(Object(spec['resources'])['requests']) as PassThrough;
-  const [bytes = 0, desiredBytes = 0] = [requests, desired.resources.requests].map(({ storage }) =>
-    Math.floor(parseQuantity(String(storage)) ?? 0),
+function isSameSpec(spec: ClaimSpec, { spec: desired = {} }: ClaimTemplate): boolean {
+  const [bytes = 0, desiredBytes = 0] = [spec, desired].map(({ resources }) =>
+    Math.floor(parseQuantity(resources?.requests?.storage ?? 0) ?? 0),
   );
   return (
     bytes <= desiredBytes &&

@@ -1,6 +1,6 @@
 /** Checks that a new volume can be provisioned, mounted and written, and removes the objects of the check afterward. */
 
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type { Job, LiveObject } from '../../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { findCause, withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import { CLAIM, JOB } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -106,7 +106,7 @@ async function runJob(
 async function findObstacle(
   { observed: { namespace, nowMs }, reader }: ReconcileContext,
   { name, uid, hasVolume, createdAtMs, storageClassName }: ObservedVolumeCheck,
-  job: LiveObject,
+  job: LiveObject<Job>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const warningOf = async (object: string): Promise<string | undefined> =>
@@ -156,7 +156,11 @@ async function removeCheck(
   return end.kind === 'continue' ? deleteObject(context, CLAIM, { name, uid }, signal) : end;
 }
 
-function removeJob(context: StepContext, job: LiveObject, signal: AbortSignal): Promise<ReconcileStepResult> {
+function removeJob(
+  context: StepContext,
+  job: LiveObject<Job>,
+  signal: AbortSignal,
+): Promise<ReconcileStepResult> {
   const { name, uid } = job.metadata;
   return deleteObject(context, JOB, { name, uid, propagation: 'Background' }, signal);
 }

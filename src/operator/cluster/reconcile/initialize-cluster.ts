@@ -1,6 +1,6 @@
 /** Prepares a cluster before any other object exists: its finalizer, its learner limit and its formation record. */
 
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type { LiveObject, PersistentVolumeClaim } from '../../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../../api/annotations.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
@@ -261,7 +261,7 @@ export async function waitForSimilarPvcs(
   if (hasOtherData || DISCARD_ANNOTATION in annotations) {
     return CONTINUE;
   }
-  const isMatch = (pvc: LiveObject): boolean => looksLikeDataOf(name, pvc);
+  const isMatch = (pvc: LiveObject<PersistentVolumeClaim>): boolean => looksLikeDataOf(name, pvc);
   const pvcs = await listAllPages(reader, CLAIM, { namespace, limit: PVCS_PER_PAGE, isMatch }, signal);
   if (pvcs.kind !== 'done') {
     return failed('the list of PersistentVolumeClaims', pvcs);
@@ -276,9 +276,9 @@ export async function waitForSimilarPvcs(
 }
 
 /** Matches the PVC names of StatefulSets, and the names of operators that create Pods with a random suffix. */
-function looksLikeDataOf(cluster: string, { metadata, spec }: LiveObject): boolean {
+function looksLikeDataOf(cluster: string, { metadata, spec }: LiveObject<PersistentVolumeClaim>): boolean {
   const { name, labels = {}, deletionTimestamp } = metadata;
-  const isBound = Boolean(Object(spec)['volumeName']);
+  const isBound = Boolean(spec?.volumeName);
   const isOwnName = ordinalOfPodName(`${DATA_VOLUME}-${cluster}`, name) !== undefined;
   if (!isBound || isOwnName || deletionTimestamp !== undefined || CLUSTER_LABEL in labels) {
     return false;

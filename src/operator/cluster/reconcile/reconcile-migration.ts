@@ -1,6 +1,12 @@
 /** The steps of a live migration. The agents make the membership changes that each state calls for. */
 
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type {
+  LiveObject,
+  Namespace,
+  OwnerReference,
+  PartialObject,
+  StatefulSet,
+} from '../../../adapters/kube/kubernetes-models.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import { ABANDON_SOURCE_ANNOTATION } from '../../../api/annotations.ts';
 import type { MigrationStatus } from '../../../api/types/migration.ts';
@@ -13,7 +19,6 @@ import {
   type MigrationRecord,
 } from '../../../model/migration/migration-record.ts';
 import { podOfPeerUrl } from '../../../model/migration/source-members.ts';
-import type { OwnerReference } from '../../../resources/applied-object-types.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { migrationOwnerConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP, SECRET, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -86,7 +91,7 @@ async function writeMigration(
   if (live.kind !== 'done' || record.kind !== 'present') {
     return unlessChanged('the formation ConfigMap', live);
   }
-  const before: Readonly<Record<string, string>> = Object(live.value['data']);
+  const before: Readonly<Record<string, string>> = live.value.data ?? {};
   const data = {
     ...before,
     record: formatFormationRecord(step.formation, before['record']),
@@ -221,7 +226,7 @@ export async function removeMigrationOwner(
     : deleteObject(context, CONFIG_MAP, { name, uid, propagation }, signal, `ConfigMap ${name}`);
 }
 
-const NAMESPACE: ResourceType = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
+const NAMESPACE: ResourceType<Namespace> = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
 
 /**
  * Delays the deletion of a migrating cluster until its members have left the source, which would keep their votes.
@@ -263,7 +268,7 @@ const restoreSize: Step = async ({ observed, writer }, signal) => {
     return CONTINUE;
   }
   const { apiVersion, kind } = STATEFUL_SET;
-  const object = {
+  const object: PartialObject<StatefulSet> = {
     apiVersion,
     kind,
     metadata: { namespace, name, uid: statefulSet.uid },

@@ -1,6 +1,6 @@
 /** The steps that replace volumes that do not match the spec, or whose node is lost. */
 
-import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import type { LiveObject, PersistentVolumeClaim } from '../../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
@@ -198,9 +198,9 @@ async function findLostVolume(
   { observed: { namespace, nowMs }, reader }: Context,
   { claim, pod }: StrandedMember,
   signal: AbortSignal,
-): Promise<{ readonly claim: LiveObject; readonly why: string } | undefined> {
+): Promise<{ readonly claim: LiveObject<PersistentVolumeClaim>; readonly why: string } | undefined> {
   const found = await reader.read(CLAIM, { namespace, name: claim.name }, signal);
-  const volumeName = found.kind === 'done' ? Object(found.value['spec'])['volumeName'] : undefined;
+  const volumeName = found.kind === 'done' ? found.value.spec?.volumeName : undefined;
   if (found.kind !== 'done' || found.value.metadata.uid !== claim.uid || typeof volumeName !== 'string') {
     return undefined;
   }

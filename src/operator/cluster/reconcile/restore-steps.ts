@@ -1,9 +1,10 @@
 /** The steps that start a recovery, and that make other changes wait for a restore. */
 
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../../api/annotations.ts';
+import type { CustomObject } from '../../../api/custom-resource-kinds.ts';
 import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../../api/types/etcd-cluster.ts';
-import type { EtcdRestoreSpec } from '../../../api/types/etcd-restore.ts';
+import type { EtcdRestore, EtcdRestoreSpec } from '../../../api/types/etcd-restore.ts';
 import { adoptionOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { survivorsOf } from '../../../cluster/members/detect-quorum-loss.ts';
 import { chooseSurvivor } from '../../../model/surviving-member.ts';
@@ -96,7 +97,7 @@ export const beginRecovery: ReconcileStep = async ({ observed, records }, signal
     // again.
     ownerReferences: [ownerReferenceOf(name, uid)],
   };
-  const object = { apiVersion, kind, metadata, spec };
+  const object: CustomObject<EtcdRestore> = { apiVersion, kind, metadata, spec };
   const created = await records.create(ETCD_RESTORE, object, signal);
   return created.kind === 'done' || created.kind === 'conflict'
     ? CONTINUE

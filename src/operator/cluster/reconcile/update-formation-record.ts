@@ -79,7 +79,7 @@ export const recordAppliedIndexes: ReconcileStep = async ({ observed, records, a
   if (live.kind !== 'done' || live.value.metadata.resourceVersion !== record.resourceVersion) {
     return unlessChanged('the formation ConfigMap', live);
   }
-  const before = live.value['data'] as Readonly<Record<string, string>>;
+  const before = live.value.data ?? {};
   const data = { ...before, [APPLIED_KEY]: formatAppliedIndexRecord(plan.note) };
   const outcome = await records.update(CONFIG_MAP, { ...live.value, data }, signal);
   if (outcome.kind === 'done' && plan.kind === 'reset') {

@@ -3,7 +3,9 @@
 import type { EventRecorder } from '../../../adapters/controller-runtime/events/event-recorder.ts';
 import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
+import type { CustomObject } from '../../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
+import type { EtcdCluster } from '../../../api/types/etcd-cluster.ts';
 import { selectorTextOf } from '../../../resources/labels.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
@@ -77,7 +79,12 @@ export async function reportClusterState(
     return { kind: 'reported', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
   }
   const { apiVersion, kind } = observed.cluster;
-  const object = { apiVersion, kind, metadata: { name, namespace, uid }, status: change.status };
+  const object: CustomObject<EtcdCluster> = {
+    apiVersion,
+    kind,
+    metadata: { name, namespace, uid },
+    status: change.status,
+  };
   const outcome = await deps.writer.applyStatus(ETCD_CLUSTER, object, signal);
   if (outcome.kind !== 'done') {
     return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };

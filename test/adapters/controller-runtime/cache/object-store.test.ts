@@ -5,17 +5,18 @@ import {
   keyOf,
   ObjectStore,
 } from '../../../../src/adapters/controller-runtime/cache/object-store.ts';
-import { isLiveObject, type LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
+import { isLiveObject } from '../../../../src/adapters/kube/kube-object.ts';
+import type { AnyLiveObject } from '../../../support/any-object.ts';
 import fc from '../../../support/fast-check.ts';
 import { aLiveObject } from '../../../support/scripted-api-server.ts';
 
-function live(name: string, resourceVersion: number, uid?: string): LiveObject {
+function live(name: string, resourceVersion: number, uid?: string): AnyLiveObject {
   const object = aLiveObject(name, resourceVersion, uid === undefined ? {} : { uid });
   assert.ok(isLiveObject(object));
   return object;
 }
 
-const versionOf = (object: LiveObject): string => object.metadata.resourceVersion;
+const versionOf = (object: AnyLiveObject): string => object.metadata.resourceVersion;
 
 /** Summarizes a change, such as `changed ns/a 1→2`. */
 function summaryOf(change: Change<string>): string {

@@ -11,8 +11,8 @@ import {
 } from '../../../../src/adapters/controller-runtime/cache/reflector.ts';
 import { createHttpObjectApi } from '../../../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../../../src/adapters/kube/http-transport.ts';
-import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
+import type { AnyObject } from '../../../support/any-object.ts';
 import {
   aPage,
   type ScriptedApiServer,
@@ -41,7 +41,7 @@ export type ReflectorFixture = {
   readonly stop: AbortController;
   readonly ended: Promise<void>;
   /** Responds to the next list request, and opens the watch that follows it. */
-  readonly listed: (items: readonly KubeObject[], resourceVersion: number) => Promise<ScriptedRequest>;
+  readonly listed: (items: readonly AnyObject[], resourceVersion: number) => Promise<ScriptedRequest>;
   /** Opens and returns the next watch. */
   readonly watched: () => Promise<ScriptedRequest>;
   /** Waits until the reflector has cached this version. */

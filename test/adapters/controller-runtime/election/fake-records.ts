@@ -1,7 +1,7 @@
 import type { Failure, Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { RecordClient } from '../../../../src/adapters/kube/object-client-interface.ts';
 import { ObjectStore } from '../../../simulation/operator/object-store.ts';
+import type { AnyLiveObject, AnyModel } from '../../../support/any-object.ts';
 
 /** How the fake responds. */
 export type FakeMode =
@@ -19,9 +19,9 @@ export type FakeRecords = RecordClient & {
   mode: FakeMode;
   /** Every call, such as `update ns/name`. */
   readonly calls: string[];
-  readonly get: (name: string) => LiveObject | undefined;
+  readonly get: (name: string) => AnyLiveObject | undefined;
   /** Replaces or deletes an object directly, like `kubectl replace` or `kubectl delete`. The default kind is Secret. */
-  readonly put: (name: string, object: LiveObject | undefined) => void;
+  readonly put: (name: string, object: AnyLiveObject | undefined) => void;
 };
 
 export function fakeRecords(): FakeRecords {
@@ -30,8 +30,8 @@ export function fakeRecords(): FakeRecords {
     what: string,
     name: string,
     signal: AbortSignal,
-    act: () => Outcome<LiveObject>,
-  ): Promise<Outcome<LiveObject>> => {
+    act: () => Outcome<AnyModel>,
+  ): Promise<Outcome<AnyModel>> => {
     fake.calls.push(`${what} ${name}`);
     const { mode } = fake;
     if (mode === 'healthy') {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { ObjectPage, PageQuery } from '../../../../src/adapters/kube/object-client-interface.ts';
 import { Warnings } from '../../../../src/operator/cluster/observe/read-warning-events.ts';
+import type { AnyLiveObject, AnyModel } from '../../../support/any-object.ts';
 import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
 import { pagedList } from '../../../support/paged-list.ts';
 
@@ -26,9 +26,9 @@ class Events {
   readonly queries: PageQuery[] = [];
   readonly clock: ManualClock = aManualClock(START_MS);
   recorded: readonly FakeEvent[] = [];
-  failure: Outcome<ObjectPage> | undefined;
+  failure: Outcome<ObjectPage<AnyModel>> | undefined;
 
-  async list(_type: unknown, query: PageQuery): Promise<Outcome<ObjectPage>> {
+  async list(_type: unknown, query: PageQuery): Promise<Outcome<ObjectPage<AnyModel>>> {
     this.queries.push(query);
     if (this.failure !== undefined) {
       return this.failure;
@@ -39,7 +39,7 @@ class Events {
     return { kind: 'done', value: { items, resourceVersion: '1', continueToken: undefined } };
   }
 
-  #event({ reason, ageMs = 0, type, by = 'one' }: FakeEvent, index: number): LiveObject {
+  #event({ reason, ageMs = 0, type, by = 'one' }: FakeEvent, index: number): AnyLiveObject {
     const lastTimestamp = new Date(this.clock.nowMs() - ageMs).toISOString();
     const metadata = { name: `event-${index}`, uid: `event-${index}`, resourceVersion: '1' };
     const source = { component: by };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
-import type { KubeObject, LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import { AppliedObjects, versionMarkOf } from '../../../../src/operator/objects/skip-unchanged-applies.ts';
 import type { AppliedObject } from '../../../../src/resources/applied-object-types.ts';
+import type { AnyModel, AnyObject } from '../../../support/any-object.ts';
 
 const KEY = 'ns/demo';
 const signal = new AbortController().signal;
@@ -18,9 +18,9 @@ class FakeApiServer {
   readonly applied: string[] = [];
   #version = 100;
   /** A response to return instead. */
-  answer: Outcome<LiveObject> | undefined;
+  answer: Outcome<AnyModel> | undefined;
 
-  async apply(_type: unknown, object: KubeObject): Promise<Outcome<LiveObject>> {
+  async apply(_type: unknown, object: AnyObject): Promise<Outcome<AnyModel>> {
     await Promise.resolve();
     if (this.answer !== undefined) {
       return this.answer;

@@ -3,6 +3,7 @@ import { it, type TestContext } from 'node:test';
 import { deleteScaledVolumes } from '../../../../src/operator/cluster/reconcile/reconcile-pvcs.ts';
 import type { ReconcileStepResult } from '../../../../src/operator/cluster/reconcile/run-reconcile-steps.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete-annotation.ts';
+import type { AnyModel } from '../../../support/any-object.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 /** Runs the step after member 2 has left and its volume is marked, while the live StatefulSet has `replicas` Pods. */
@@ -25,7 +26,7 @@ async function deleteWith(
   const end = await deleteScaledVolumes(
     {
       observed: { ...observed, namespace: 'shop', name: 'demo' },
-      reader: { read: async () => ({ kind: 'done', value: set }) },
+      reader: { read: async () => ({ kind: 'done', value: set as AnyModel }) },
       writer: {
         remove: async (type, name, options) => {
           removed.push([type.kind, name, options]);

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import type { Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
 import { replaceLostVolume } from '../../../../src/operator/cluster/reconcile/replace-volumes.ts';
+import type { AnyModel } from '../../../support/any-object.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 import { pagedList } from '../../../support/paged-list.ts';
@@ -46,7 +48,7 @@ async function removedWith(
       observed: { ...observed, namespace: 'shop' },
       announce: (reason) => announced.push(reason),
       reader: {
-        read: async ({ kind }, { name }) => ({
+        read: async ({ kind }, { name }): Promise<Outcome<AnyModel>> => ({
           kind: 'done',
           value:
             kind === 'PersistentVolume'

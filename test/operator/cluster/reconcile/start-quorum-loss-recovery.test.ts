@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { RecoverySpec } from '../../../../src/api/types/etcd-cluster.ts';
 import { RESTORE_RULES } from '../../../../src/api/validation/restore-rules.ts';
 import { findViolatedRule } from '../../../../src/api/validation/rule-definition.ts';
 import { beginRecovery } from '../../../../src/operator/cluster/reconcile/restore-steps.ts';
 import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/run-reconcile-steps.ts';
+import type { AnyObject } from '../../../support/any-object.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 /**
@@ -13,7 +13,7 @@ import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts'
  */
 async function runStep(t: TestContext, recovery: RecoverySpec | undefined, schedule?: string) {
   const { observed } = anObservedCluster(3).withSpec(recovery === undefined ? {} : { recovery });
-  const created: KubeObject[] = [];
+  const created: AnyObject[] = [];
   const schedules =
     schedule === undefined
       ? []
@@ -21,7 +21,7 @@ async function runStep(t: TestContext, recovery: RecoverySpec | undefined, sched
   const context = {
     observed: { ...observed, schedules, namespace: 'shop', name: 'demo', uid: 'uid-1' },
     records: {
-      create: async (_type: unknown, object: KubeObject) => {
+      create: async (_type: unknown, object: AnyObject) => {
         created.push(object);
         return { kind: 'done' };
       },
