@@ -118,7 +118,7 @@ export type Decision = DecisionBase &
         readonly kind: 'defragment';
         readonly clientUrl: string;
         /** The revision of the last compaction, if the member is known to have finished that compaction. */
-        readonly compactRevision?: number;
+        readonly compactRevision?: number | undefined;
       }
     | {
         readonly kind: 'hand-over';

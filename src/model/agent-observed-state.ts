@@ -45,9 +45,9 @@ export type Self = {
   /** The user's etcd options, before they are fitted to the volume. */
   readonly etcdOptions?: EtcdOptions;
   /** The memory limit of the etcd container, if it is known. */
-  readonly memoryBytes?: number;
+  readonly memoryBytes?: number | undefined;
   /** Its CPU limit, in thousandths of a core. */
-  readonly milliCpu?: number;
+  readonly milliCpu?: number | undefined;
   /** Whether the voters' hashes are compared even if etcd has not raised an alarm. */
   readonly comparesHashes: boolean;
 };
@@ -62,7 +62,7 @@ export type Intent = {
     readonly uid: string;
     readonly deleting: boolean;
     /** See `SiblingPod`. */
-    readonly etcdEnd?: ContainerTermination;
+    readonly etcdEnd?: ContainerTermination | undefined;
   } | null;
   /** The conditions for defragmentation at startup. If absent, etcd does not defragment at startup. */
   readonly defrag?: DefragAtStart;
@@ -203,7 +203,7 @@ export type MemberView = {
   /** The number of connections to a learner's peer port from hosts without an agent. Counted only if such voters exist. */
   readonly sourceConnections?: number;
   /** Whether the leader of a migrating cluster has a record of this member's removal. Asked only if it is not listed. */
-  readonly wasRemoved?: boolean;
+  readonly wasRemoved?: boolean | undefined;
   /** The source's committed position after a linearizable read. Read only if this member seems to be ahead of it. */
   readonly sourceEnd?: LastEntry;
   /** How long the local leader has received nothing from each member. Measured only while source members are released. */

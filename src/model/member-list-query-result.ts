@@ -3,7 +3,7 @@ import type { EtcdId, Member } from './member.ts';
 /** The result of probing a listed member's peer port from this Pod. */
 export type PeerContact =
   /** The peer responds to `GET /version` with its `etcdVersion` and, if known, the cluster's minor version. */
-  | { readonly kind: 'answers'; readonly etcdVersion: string; readonly clusterMinor?: number }
+  | { readonly kind: 'answers'; readonly etcdVersion: string; readonly clusterMinor?: number | undefined }
   /** The connection is refused: the host is up, but etcd is not. This never delays a joining member. */
   | { readonly kind: 'refuses' }
   /**

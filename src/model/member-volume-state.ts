@@ -72,7 +72,7 @@ export type Volume =
       /** Why the agent cannot read the database. etcd may still be able to start. */
       readonly databaseError?: string;
       /** The file of a received snapshot that etcd would skip, although it may not have replaced the database (F88). */
-      readonly pendingSnapshot?: string;
+      readonly pendingSnapshot?: string | undefined;
       /** The size of a snapshot that etcd is receiving, or was receiving when it stopped. */
       readonly receivedBytes?: number;
       /** Set if the directory of a test start exists. */
@@ -87,7 +87,7 @@ export type Volume =
       /** Oldest first. Absent if there are none. */
       readonly discarded?: readonly DiscardedCopy[];
       /** Undefined if the file system does not report it. */
-      readonly space?: VolumeSpace;
+      readonly space?: VolumeSpace | undefined;
     }
   /** An error such as EACCES, EROFS or EIO. The volume is never treated as empty (F21). */
   | {
@@ -97,7 +97,7 @@ export type Volume =
        * Set if the volume is readable but holds data in several places, so that the valid data cannot be identified.
        */
       readonly holdsData?: true;
-      readonly denial?: Denial;
+      readonly denial?: Denial | undefined;
     };
 
 /** The files on the volume belong to `owner`, and this process, which runs as `user`, cannot access them. */

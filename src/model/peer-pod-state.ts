@@ -49,7 +49,7 @@ export type SiblingAgent =
       /** Set if the agent waits because no voter responds to it. */
       readonly findsNoVoter?: true;
       /** The cluster that its etcd runs in. Absent if etcd is not running. */
-      readonly runsCluster?: EtcdId;
+      readonly runsCluster?: EtcdId | undefined;
       /** The cluster whose data is on its volume, whether or not etcd is running. Absent if there is no data. */
       readonly hasDataOf?: EtcdId;
       /** The version of its etcd, such as `3.6.16`. */
@@ -60,9 +60,9 @@ export type SiblingAgent =
        */
       readonly canReachMe: boolean | 'unasked';
       /** The free space on its volume, and the space that its etcd needs to keep running. Absent in older agents. */
-      readonly room?: Required<AgentStatus>['room'];
+      readonly room?: Required<AgentStatus>['room'] | undefined;
       /** Its disk latency. Absent if there are few writes, and in older agents. */
-      readonly diskPace?: DiskLatency;
+      readonly diskPace?: DiskLatency | undefined;
       /** The leader that its etcd follows. */
       readonly leaderId?: EtcdId;
       /** See `AgentStatus`. */

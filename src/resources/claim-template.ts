@@ -42,7 +42,7 @@ export function claimTemplateOf({
       accessModes: ['ReadWriteOnce'],
       volumeMode: 'Filesystem',
       ...others,
-      ...(storageClassName === undefined ? {} : { storageClassName }),
+      storageClassName,
       resources: {
         limits: resources?.limits && stringifyQuantities(resources.limits),
         requests: stringifyQuantities({ ...resources?.requests, storage: volumeSizeOf(storage) }),

@@ -52,7 +52,7 @@ export function clientService(resolved: ResolvedSpec): AppliedObject<Service> {
     spec: {
       type,
       selector: selectorLabelsOf(names.cluster),
-      ports: [{ ...CLIENT_PORT, ...(nodePort === undefined ? {} : { nodePort }) }],
+      ports: [{ ...CLIENT_PORT, nodePort }],
       ...balancer,
       ...familiesOf(resolved),
     },
@@ -71,7 +71,7 @@ function familiesOf({ spec }: ResolvedSpec): Pick<ServiceSpec, 'ipFamilies' | 'i
   const policy = ipFamilyPolicy ?? inferred[ipFamilies.length];
   return {
     ipFamilies: ipFamilies.length === 0 ? undefined : ipFamilies,
-    ...(policy === undefined ? {} : { ipFamilyPolicy: policy }),
+    ipFamilyPolicy: policy,
   };
 }
 

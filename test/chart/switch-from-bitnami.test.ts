@@ -85,7 +85,7 @@ for (const [title, change, set, expected] of [
   ['another size', { size: 5 }, oldSet([]), /replicaCount=3/],
 ] as const) {
   it(`the switch from Bitnami checks ${title}`, () => {
-    assert.match(checkOldStatefulSet({ ...CHART_CONFIG, ...change }, set) ?? '', expected);
+    assert.match(checkOldStatefulSet({ ...CHART_CONFIG, ...change }, set as AnyLiveObject) ?? '', expected);
   });
 }
 

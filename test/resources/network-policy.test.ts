@@ -107,7 +107,7 @@ describe('the NetworkPolicy of a cluster', () => {
     const value = fc.oneof(label, fc.constantFrom(...Object.values(MEMBER.labels)));
     const labels = fc.dictionary(fc.oneof(label, known), value, { maxKeys: 6, noNullPrototype: true });
     const namespace = fc.constantFrom('shop', 'elsewhere', OPERATOR);
-    const { matchLabels } = networkPolicy(PLAIN).spec.podSelector ?? {};
+    const { matchLabels = {} } = networkPolicy(PLAIN).spec.podSelector ?? {};
     fc.assert(
       fc.property(namespace, labels, (place, podLabels) => {
         const isMember =

@@ -17,7 +17,7 @@ describe('the StatefulSet', () => {
   });
 
   it('is rolled out by the operator, or by Kubernetes if there is no operator', () => {
-    const typeFor = (uid: string | undefined): string =>
+    const typeFor = (uid: string | undefined) =>
       statefulSet(aResolvedSpec({}, {}, { uid }), aStatefulSetOptions()).spec.updateStrategy?.type;
     assert.deepEqual([typeFor('its-uid'), typeFor(undefined)], ['OnDelete', 'RollingUpdate']);
   });

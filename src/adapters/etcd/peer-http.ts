@@ -105,7 +105,7 @@ function contactOf(answer: HttpClientResult): PeerContact {
         ? {
             kind: 'answers',
             etcdVersion: parsed.output.etcdserver,
-            ...(clusterMinor === undefined ? {} : { clusterMinor }),
+            clusterMinor,
           }
         : { kind: 'misdirected', why: `the server at that address is not etcd (HTTP ${answer.status})` };
     }

@@ -35,9 +35,9 @@ export type EtcdStart =
        */
       readonly initialCorruptCheck: boolean;
       /** Overrides the value in the options. */
-      readonly snapshotCount?: number;
+      readonly snapshotCount?: number | undefined;
       /** etcd defragments its database at startup if that frees at least this many bytes. */
-      readonly defragFromBytes?: number;
+      readonly defragFromBytes?: number | undefined;
     };
 
 /** The key, certificate and CA of one side, as paths that etcd can read. */
@@ -63,7 +63,7 @@ export type EtcdTls = {
    * The common name that peers must present. Without it, the peer port accepts any certificate from the CA that has no
    * host names, including client certificates (`checkCertSAN`; tested on 3.5.35, 3.6.16 and 3.7.3).
    */
-  readonly peerName?: string;
+  readonly peerName?: string | undefined;
   /** Dials https peers with a self-signed certificate, and accepts theirs. The member itself listens in plain text. */
   readonly hasPeerAutoTls?: true;
 };

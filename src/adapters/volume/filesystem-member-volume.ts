@@ -76,7 +76,7 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
         quarantineData(root, clock, place, {
           reason,
           message,
-          ...(generation === undefined ? {} : { generation }),
+          generation,
         }),
       ).finally(copies.clearCache),
     adoptData: (place) => wrapWriteErrors(root, () => moveToDataDirectory(root, place)),
@@ -142,7 +142,7 @@ async function readVolume(
     };
   } catch (error) {
     const denial = await findOwner(root, error);
-    return { kind: 'unreadable', why: errorText(error), ...(denial === undefined ? {} : { denial }) };
+    return { kind: 'unreadable', why: errorText(error), denial };
   }
 }
 

@@ -29,7 +29,7 @@ export async function findInterruptedSnapshots(
 
   return {
     ...(sizes.length > 0 && { receivedBytes: Math.max(...sizes) }),
-    ...(pendingSnapshot !== undefined && { pendingSnapshot }),
+    pendingSnapshot,
   };
 }
 

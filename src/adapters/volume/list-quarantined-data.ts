@@ -17,7 +17,7 @@ export type QuarantinedCopy = {
   readonly clusterId: EtcdId;
   readonly memberId: EtcdId;
   /** Set only for data that a restore quarantined. See `DiscardedCopy`. */
-  readonly discarded?: { readonly generation: number; readonly marker?: Marker };
+  readonly discarded?: { readonly generation: number; readonly marker?: Marker } | undefined;
 };
 
 export type CopyReader = {
@@ -60,7 +60,7 @@ async function readCopy(
     }
     const { clusterId, memberId } = wal;
     const discarded = await readDiscarded(copyDirectory);
-    return { name, clusterId, memberId, ...(discarded === undefined ? {} : { discarded }) };
+    return { name, clusterId, memberId, discarded };
   } catch {
     signal.throwIfAborted();
     return undefined;

@@ -28,7 +28,11 @@ export function testDirectoryOf(root: string): string {
 }
 
 /** `generation` is the restored generation that replaces the data. If it is set, the marker is saved with the data. */
-type QuarantineCause = { readonly reason: Reason; readonly message: string; readonly generation?: number };
+type QuarantineCause = {
+  readonly reason: Reason;
+  readonly message: string;
+  readonly generation?: number | undefined;
+};
 
 /** Moves the data at `from` into `quarantine/`, records the reason in `note.json`, and returns the new directory. */
 export async function quarantineData(

@@ -211,8 +211,8 @@ function startOf(decision: StartDecision): EtcdStart {
         kind: 'resume',
         maxLearners: decision.maxLearners,
         initialCorruptCheck: decision.initialCorruptCheck,
-        ...(decision.snapshotCount === undefined ? {} : { snapshotCount: decision.snapshotCount }),
-        ...(decision.defragFromBytes === undefined ? {} : { defragFromBytes: decision.defragFromBytes }),
+        snapshotCount: decision.snapshotCount,
+        defragFromBytes: decision.defragFromBytes,
       };
     case 'seed':
       return { kind: 'seed', token: decision.token, maxLearners: decision.maxLearners };

@@ -229,7 +229,7 @@ export class Observer {
     if (unchanged && before.volume.kind === 'readable') {
       const { space: _, ...known } = before.volume;
       const space = await this.#deps.volume.measure();
-      return { ...known, ...(space === undefined ? {} : { space }) };
+      return { ...known, space };
     }
     this.#volumeTouched = false;
     return this.#deps.volume.read(signal);

@@ -104,12 +104,12 @@ async function queryAgent(
     etcdVersion: etcd.version,
     canReachMe: checksReach ? await agents.canReach(address, ordinal, signal) : 'unasked',
     ...(decision.reason === 'PeersUnreachable' ? { findsNoVoter: true } : {}),
-    ...(room === undefined ? {} : { room }),
-    ...(diskPace === undefined ? {} : { diskPace }),
+    room,
+    diskPace,
     ...(leaderId && { leaderId }),
     ...(copiedAtIndex && { copiedAtIndex }),
     ...(verifiedAtIndex && { verifiedAtIndex }),
-    ...(runsCluster === undefined ? {} : { runsCluster }),
+    runsCluster,
     ...(data == null ? {} : { hasDataOf: data.clusterId }),
   };
 }

@@ -36,5 +36,5 @@ function ownPodOf({
   deleting,
   etcdEnd,
 }: Extract<SiblingPod, { kind: 'present' }>): Intent['ownPod'] {
-  return { uid, deleting, ...(etcdEnd === undefined ? {} : { etcdEnd }) };
+  return { uid, deleting, etcdEnd };
 }

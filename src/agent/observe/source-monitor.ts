@@ -65,7 +65,7 @@ export class SourceMonitor {
     const read = seemsAhead(view) ? await source.confirmQuorum(leader.clientUrl, signal) : undefined;
     const status = read?.kind === 'answered' ? await maintenance.status(leader.clientUrl, signal) : undefined;
     return {
-      ...(wasRemoved !== undefined && { wasRemoved }),
+      wasRemoved,
       ...(status?.kind === 'answered' &&
         status.value.memberId === leader.id && {
           sourceEnd: { term: status.value.raftTerm, index: status.value.raftIndex },

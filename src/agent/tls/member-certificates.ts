@@ -14,7 +14,7 @@ import type { TlsSettings } from './tls-settings.ts';
  * The digests of the CAs that etcd loaded at its last start. etcd reads CAs only once (3.5–3.7, etcd-io/etcd#11555).
  * The file is stored next to the gate, so it lasts exactly as long as the Pod and survives an agent restart.
  */
-type LoadedCas = { readonly client?: string; readonly peer?: string };
+type LoadedCas = { readonly client?: string | undefined; readonly peer?: string | undefined };
 
 const loadedCasSchema = v.object({ client: v.exactOptional(v.string()), peer: v.exactOptional(v.string()) });
 
@@ -135,7 +135,7 @@ export class MemberCertificates {
     }
     const client = this.materialOf('client')?.caDigest;
     const peer = this.materialOf('peer')?.caDigest;
-    this.#started = { ...(client === undefined ? {} : { client }), ...(peer === undefined ? {} : { peer }) };
+    this.#started = { client, peer };
     await writeLoadedCas(this.#options.loadedCasPath, this.#started);
   }
 

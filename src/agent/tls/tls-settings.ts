@@ -106,7 +106,7 @@ export function etcdTlsOf({
   return {
     ...(client === undefined ? {} : { client: tlsFilesIn(client) }),
     ...(peer === undefined ? {} : { peer: tlsFilesIn(peer) }),
-    ...(peerName === undefined ? {} : { peerName }),
+    peerName,
     ...(hasPeerAutoTls ? { hasPeerAutoTls } : {}),
     takesPlainClients,
   };

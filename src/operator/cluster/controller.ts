@@ -133,7 +133,7 @@ async function renewCertificatesOnly(
   signal: AbortSignal,
 ): Promise<ClusterPlanOutcome> {
   const tls = await renewCertificates(encryption, observed, version, signal);
-  return { ...(tls === undefined ? {} : { tls }), step: '', end: CONTINUE };
+  return { tls, step: '', end: CONTINUE };
 }
 
 async function reconcileDeletion(
@@ -175,9 +175,9 @@ function resultsOf({ tls, auth, upgrade, end }: ClusterPlanOutcome): Partial<Rec
   const awaited = end.kind === 'wait' ? end.awaited : undefined;
   return {
     ...(tls === undefined ? {} : { tls: tls.result }),
-    ...(auth?.result === undefined ? {} : { auth: auth.result }),
+    auth: auth?.result,
     ...(problem === undefined ? {} : { problem }),
-    ...(awaited === undefined ? {} : { awaited }),
+    awaited,
     ...(upgrade !== undefined && 'queued' in upgrade ? { upgradeQueued: upgrade.queued } : {}),
   };
 }

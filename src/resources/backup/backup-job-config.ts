@@ -72,10 +72,10 @@ const configSchema = v.object({
       /** The spec of the one-time EtcdBackup that each run creates. */
       runSpec: v.record(v.string(), v.unknown()),
       retention: v.object({
-        maxBackups: v.exactOptional(count),
+        maxBackups: v.optional(count),
         maxAgeMs: v.exactOptional(count),
         changesMaxAgeMs: v.exactOptional(count),
-        keep: v.exactOptional(keepSchema),
+        keep: v.optional(keepSchema),
       }),
     }),
   ),

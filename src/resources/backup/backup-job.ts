@@ -124,7 +124,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
     ...(spec.rateLimit === undefined
       ? {}
       : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),
-    ...(backup.precedes === undefined ? {} : { precedes: backup.precedes }),
+    precedes: backup.precedes,
     ...(spec.schedule === undefined && spec.ttl !== undefined ? { ttlMs: timeSpanMs(spec.ttl) } : {}),
     schedule: spec.schedule === undefined ? null : scheduleOf(backup),
   };
@@ -163,10 +163,10 @@ function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupJobConf
     ...(continuous === undefined || drill === undefined ? {} : { isTested: true }),
     runSpec: { ...runSpec, ...podSettingsOf(backup) },
     retention: {
-      ...(maxBackups === undefined ? {} : { maxBackups }),
+      maxBackups,
       ...(maxAgeMs === 0 ? {} : { maxAgeMs }),
       ...(changesMaxAge === undefined ? {} : { changesMaxAgeMs: timeSpanMs(changesMaxAge) }),
-      ...(keep === undefined ? {} : { keep }),
+      keep,
     },
   };
 }

@@ -144,10 +144,10 @@ function containerOf(pod: JobPod): Container {
     imagePullPolicy: settings.agent.pullPolicy,
     command: pod.command ?? [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, task],
     env: [...environment, ...Object.entries(settings.proxy ?? {}).map(([name, value]) => ({ name, value }))],
-    ...(ports === undefined ? {} : { ports }),
+    ports,
     resources: auxiliaryResources(defaultResources, configuredResources),
     volumeMounts: mountsOf(volumes),
-    ...(livenessProbe === undefined ? {} : { livenessProbe }),
+    livenessProbe,
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: CONTAINER_SECURITY,
   };

@@ -92,7 +92,7 @@ export function workVolume({
   const spec: ClaimSpec = {
     accessModes: ['ReadWriteOnce'],
     resources: { requests: { storage: volumeSize } },
-    ...(storageClassName === undefined ? {} : { storageClassName }),
+    storageClassName,
   };
   const volume: PodVolume = { name: 'work', ephemeral: { volumeClaimTemplate: { spec } } };
   return { volume, mountPath: WORK_PATH, isWritable: true };

@@ -19,7 +19,7 @@ export type TypedCluster = EtcdCluster & {
   /**
    * The first spec field that violates the schema. Such fields are omitted. An API server with the CRD rejects them.
    */
-  readonly fault?: SchemaFault;
+  readonly fault?: SchemaFault | undefined;
 };
 
 export type ObservedCluster = {

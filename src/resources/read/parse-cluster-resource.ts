@@ -23,7 +23,7 @@ export function readCluster({ metadata, spec = {}, status }: LiveObject<Unchecke
     metadata: trimmedMetadata as EtcdCluster['metadata'],
     spec: validSpec.fields as EtcdCluster['spec'],
     ...(status === undefined ? {} : { status: validStatus.fields as NonNullable<EtcdCluster['status']> }),
-    ...(validSpec.fault === undefined ? {} : { fault: validSpec.fault }),
+    fault: validSpec.fault,
   };
 }
 

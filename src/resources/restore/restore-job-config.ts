@@ -38,7 +38,7 @@ const configSchema = v.object({
     v.object({ kind: v.literal('survivor'), member: text, url: text, maxLearners: count }),
   ]),
   /** What an earlier Job of this restore selected. It takes precedence over `pick`. */
-  pinned: v.exactOptional(selectionSchema),
+  pinned: v.optional(selectionSchema),
   /** The directory in the store for the backups of the restored cluster. */
   targetFolder: v.exactOptional(text),
   /** The member that the data is built for. It is initially the only member of the cluster. */
@@ -52,7 +52,7 @@ const configSchema = v.object({
     quotaBytes: v.exactOptional(count),
   }),
   /** The limits for a snapshot of another tool. `missingAuth` is the remedy if such a snapshot has users. */
-  snapshot: v.exactOptional(
+  snapshot: v.optional(
     v.object({ skipsHashCheck: v.boolean(), bytesMax: count, missingAuth: v.exactOptional(text) }),
   ),
   isSecure: v.boolean(),

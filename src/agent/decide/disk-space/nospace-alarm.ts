@@ -208,7 +208,7 @@ function defragment(view: MemberView, report: VoterReport): Decision {
     reason: 'SpaceExhausted',
     message: `etcd raised the NOSPACE alarm. Defragmenting ${report.voter.name} to reclaim the space that compaction freed.`,
     clientUrl: clientUrlOf(report.voter),
-    ...(compactRevision === undefined ? {} : { compactRevision }),
+    compactRevision,
   };
 }
 

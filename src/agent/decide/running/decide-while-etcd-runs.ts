@@ -115,7 +115,7 @@ function markFormation(view: MemberView, versioned: VersionedRecord | undefined)
       clusterId: record.clusterId,
       intent: marker?.intent ?? { kind: 'none' },
       released: true,
-      ...(marker?.quotaBytes === undefined ? {} : { quotaBytes: marker.quotaBytes }),
+      quotaBytes: marker?.quotaBytes,
     },
   };
 }

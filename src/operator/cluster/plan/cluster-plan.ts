@@ -139,11 +139,11 @@ function invalid(why: string): Problem<ConditionReason> {
 export type Reconciled = ClusterPlan & {
   readonly tls?: TlsResult;
   /** Undefined if no member could be queried. */
-  readonly auth?: AuthResult;
+  readonly auth?: AuthResult | undefined;
   /** The problem that stopped the reconcile, which may require manual intervention. */
   readonly problem?: Problem<ConditionReason>;
   /** What the reconcile is waiting for. */
-  readonly awaited?: Problem<ConditionReason>;
+  readonly awaited?: Problem<ConditionReason> | undefined;
   /** Why the cluster does not have the Pod template of this operator yet. */
   readonly upgradeQueued?: string;
 };

@@ -51,7 +51,7 @@ export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 
 
 export type ClusterPlanOutcome = StepsOutcome & {
   /** Undefined if the reconcile stopped before this step. */
-  readonly tls?: ClusterTlsOutcome;
+  readonly tls?: ClusterTlsOutcome | undefined;
   readonly auth?: ClusterAuthOutcome;
   readonly upgrade?: UpgradeDecision;
   /** When the connection Secrets are due for a check. */
