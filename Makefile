@@ -1,14 +1,17 @@
 # Start with `make demo` and `make test`. `make help` lists all targets.
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
-NODE := node_modules/.bin/node
+# npm installs the pinned Node only on Linux.
+NODE = $(shell [ -x node_modules/.bin/node ] && echo node_modules/.bin/node || echo node)
 VERSION := $(shell sed -n 's/^  "version": "\(.*\)",$$/\1/p' package.json)
 # The image to build, install and run, and the name of the kind cluster.
 IMAGE ?= quorate:$(VERSION)
 KIND_CLUSTER ?= quorate
 KUBECTL ?= kubectl
-RUN_GROUPS := $(NODE) scripts/run-test-groups.ts
-SOURCES := $(shell find src bench -name '*.ts' 2>/dev/null)
+RUN_GROUPS = $(NODE) scripts/run-test-groups.ts
+SOURCES := $(shell find src bench scripts/playground-main.ts -name '*.ts' 2>/dev/null)
+# $(call require,PROGRAM,REMEDY) fails with one line if the program is missing.
+require = command -v $(firstword $(1)) >/dev/null || { echo '$(firstword $(1)) is not installed. $(2)' >&2; exit 1; }
 
 .PHONY: help
 help: ## List the targets
@@ -28,8 +31,11 @@ test: bundle etcd ## Run the part of the CI gate that needs no Kubernetes (under
 deps: node_modules/.installed ## Install Node 24 and the packages in the lock file
 
 node_modules/.installed: package.json src/package.json package-lock.json .npmrc
+	@$(call require,npm,Install Node 20 or later with npm (nodejs.org).)
 	@echo 'Installing Node 24 and the packages in the lock file …' >&2
-	@npm ci --ignore-scripts --loglevel=error >&2
+	@npm ci --global=false --ignore-scripts --loglevel=error >&2
+	@[ -x node_modules/.bin/node ] || node -e 'process.exit(process.versions.node.localeCompare("24.12", "en", { numeric: true }) < 0 ? 1 : 0)' \
+	  || { echo 'npm has no pinned Node for this platform. Install Node 24.12 or later (nodejs.org).' >&2; exit 1; }
 	@touch $@
 
 # == Build
@@ -47,9 +53,15 @@ dist/bin/playground.cjs: node_modules/.installed scripts/bundle.ts $(wildcard sc
 dist/api/index.d.ts: node_modules/.installed scripts/build-api-types.ts scripts/api/type-files.ts $(wildcard src/api/types/*.ts)
 	@$(NODE) scripts/build-api-types.ts
 
+# The first builder that works. A client without its daemon does not.
+BUILDER ?= $(shell for each in docker podman buildah nerdctl; do $$each info >/dev/null 2>&1 && echo $$each && break; done)
+
 .PHONY: image
-image: deps ## Build the image with docker, podman, buildah or nerdctl; IMAGE=NAME:TAG
-	@$(NODE) scripts/build-image.ts $(IMAGE)
+image: ## Build the image with docker, podman, buildah or nerdctl; IMAGE=NAME:TAG, PLATFORM=linux/amd64, BUILDER=PROGRAM
+	@builder='$(BUILDER)'; \
+	[ -n "$$builder" ] || { echo 'No working image builder was found. Start or install docker, podman, buildah or nerdctl, or run: make image-rootfs DIR=DIRECTORY' >&2; exit 1; }; \
+	export SOURCE_DATE_EPOCH=$${SOURCE_DATE_EPOCH:-$$(git log -1 --format=%ct 2>/dev/null || echo 0)}; \
+	$$builder build $(if $(PLATFORM),--platform='$(PLATFORM)') --build-arg=SOURCE_DATE_EPOCH=$$SOURCE_DATE_EPOCH --tag='$(IMAGE)' .
 
 .PHONY: image-rootfs
 image-rootfs: bundle ## Write the image's files and Node to a directory, without an image builder; DIR=DIRECTORY
@@ -201,7 +213,7 @@ APPLY_FLAGS := --server-side --force-conflicts
 
 .PHONY: kind-create
 kind-create: ## Create a kind cluster; KIND_CLUSTER=NAME
-	@command -v kind >/dev/null || { echo 'kind is not installed. Install it (kind.sigs.k8s.io), or set KUBECONFIG to any other cluster.' >&2; exit 1; }
+	@$(call require,kind,Install it (kind.sigs.k8s.io) or set KUBECONFIG to any other cluster.)
 	kind create cluster --name $(KIND_CLUSTER)
 
 .PHONY: with-kind
@@ -210,6 +222,7 @@ with-kind: ## Run a test target on a temporary kind cluster with three workers; 
 
 .PHONY: install
 install: ## Install the CRDs and the operator; IMAGE=NAME:TAG must be available to the nodes
+	@$(call require,$(KUBECTL),Install it (kubernetes.io/docs/tasks/tools) or set KUBECTL=PROGRAM.)
 	@sed 's|quorate:$(VERSION)$$|$(IMAGE)|' manifests/install.yaml | $(KUBECTL) apply $(APPLY_FLAGS) -f -
 	@if $(KUBECTL) api-resources --api-group=admissionregistration.k8s.io --output=name | grep -q '^validatingadmissionpolicies\.'; \
 	then $(KUBECTL) apply $(APPLY_FLAGS) -f manifests/admission.yaml; \

@@ -26,7 +26,7 @@ export default {
       project: ['scripts/**/*.ts!', 'bench/**/*.ts!', 'test/**/*.ts'],
     },
     src: {
-      entry: ['{job-,playground/,plugin/,}main.ts!', 'api/types/*.ts!'], // The types are the npm package's interface.
+      entry: ['{job-,plugin/,}main.ts!', 'api/types/*.ts!'], // The types are the npm package's interface.
       project: ['**/*.ts!'],
     },
   },

@@ -23,8 +23,6 @@ const CLIENT_NODE_UNUSED =
 const root = join(import.meta.dirname, '..');
 
 const OPERATOR = 'src/operator/main.ts';
-/** Only the playground needs all of undici, to download etcd. */
-const SLIM_UNDICI = { alias: { undici: join(root, 'scripts', 'slim', 'undici.cjs') } };
 
 await Promise.all([
   writeNotices(
@@ -34,14 +32,11 @@ await Promise.all([
       define: { WebAssembly: 'undefined' },
       plugins: [separateBundlePlugin(join(root, OPERATOR), 'operator.cjs')],
     }),
-    bundle(OPERATOR, 'operator.cjs', SLIM_UNDICI),
+    bundle(OPERATOR, 'operator.cjs'),
   ),
-  writeNotices('THIRD_PARTY_LICENSES-BACKUP', bundle('src/job-main.ts', 'backup.cjs', SLIM_UNDICI)),
-  writeNotices('THIRD_PARTY_LICENSES-PLAYGROUND', bundle('src/playground/main.ts', 'playground.cjs', {})),
-  writeNotices(
-    'THIRD_PARTY_LICENSES-KUBECTL-ETCD',
-    bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', SLIM_UNDICI),
-  ),
+  writeNotices('THIRD_PARTY_LICENSES-BACKUP', bundle('src/job-main.ts', 'backup.cjs')),
+  writeNotices('THIRD_PARTY_LICENSES-PLAYGROUND', bundle('scripts/playground-main.ts', 'playground.cjs')),
+  writeNotices('THIRD_PARTY_LICENSES-KUBECTL-ETCD', bundle('src/plugin/main.ts', 'kubectl-etcd.cjs')),
 ]);
 
 async function writeNotices(file: string, ...bundles: readonly Promise<readonly string[]>[]): Promise<void> {
@@ -53,7 +48,7 @@ async function writeNotices(file: string, ...bundles: readonly Promise<readonly 
 async function bundle(
   entry: string,
   program: string,
-  { alias, define, plugins = [] }: Pick<BuildOptions, 'alias' | 'define' | 'plugins'>,
+  { define, plugins = [] }: Pick<BuildOptions, 'define' | 'plugins'> = {},
 ): Promise<readonly string[]> {
   const { metafile } = await build({
     absWorkingDir: root,
@@ -64,14 +59,15 @@ async function bundle(
     platform: 'node',
     target: 'node24',
     format: 'cjs',
-    minify: true,
+    // The image has no source maps, so stack traces need the original names.
+    minifyWhitespace: true,
+    minifySyntax: true,
     sourcemap: 'linked',
     // The full license texts are written to a separate file.
     legalComments: 'none',
     charset: 'ascii',
     logLevel: 'error',
     alias: {
-      ...alias,
       assert: join(root, 'scripts', 'slim', 'assert.cjs'),
       'prom-client': join(root, 'scripts', 'slim', 'prom-client.cjs'),
       '@grpc/proto-loader': join(root, 'scripts', 'slim', 'proto-loader.cjs'),

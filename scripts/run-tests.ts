@@ -24,7 +24,6 @@ const COVERAGE = [
   '--experimental-test-coverage',
   '--test-coverage-include=src/**',
   '--test-coverage-exclude=src/main.ts',
-  '--test-coverage-exclude=src/playground/main.ts',
   '--test-coverage-lines=90',
   '--test-coverage-functions=90',
 ];

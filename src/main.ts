@@ -1,4 +1,4 @@
-/** The entry point for everything that runs in Pods. The playground's entry point is `playground/main.ts`. */
+/** The entry point for everything that runs in Pods. */
 import { agentCommand } from './agent/command.ts';
 import { operatorCommand } from './operator/command.ts';
 import { runCommandLine } from './runtime/cli/command-line.ts';

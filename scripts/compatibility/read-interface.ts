@@ -112,6 +112,7 @@ function namesOf(page: string, text: string): Entry[] {
 /** `quorate` includes the commands of the plugin, the agent and the operator, and loads only commander at startup. */
 function commandsOf(root: string): Entry[] {
   const printer = join(import.meta.dirname, 'print-commands.ts');
-  const program = join(root, 'src/playground/main.ts');
+  const earlier = join(root, 'src/playground/main.ts');
+  const program = existsSync(earlier) ? earlier : join(root, 'scripts/playground-main.ts');
   return JSON.parse(execFileSync(process.execPath, ['--import', printer, program], { encoding: 'utf8' }));
 }

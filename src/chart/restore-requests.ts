@@ -52,7 +52,7 @@ export function checkRestoreName(
     return undefined;
   }
   const requested = live?.name === desired.name ? identityOf(live) : undefined;
-  // The entries of commit d8f18d8e have an empty digest.
+  // The entries of the first chart have an empty digest.
   const used = findRestore(record, desired)?.specDigest || requested?.specDigest;
   return used === undefined || used === identityOf(desired).specDigest
     ? undefined

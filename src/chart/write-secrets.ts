@@ -134,7 +134,7 @@ async function ensurePasswordSecret(
   await storeSecret(context, before, { ...secret, data }, signal);
 }
 
-/** The chart of commit d8f18d8e left the earlier password in its own Secret when the values named another Secret. */
+/** The first chart left the earlier password in its own Secret when the values named another Secret. */
 async function replaceRetiredPassword(
   context: ChartContext,
   { annotation }: ReleaseFacts,

@@ -24,7 +24,7 @@ const port = v.number();
 /** `service` is the port of the client Service. */
 const portsSchema = v.object({ client: port, peer: port, metrics: port, service: port });
 
-/** The fields with a default are absent in the annotation of commit d8f18d8e. */
+/** The fields with a default are absent in the annotation of the first chart. */
 export const chartAnnotationSchema = v.object({
   security: chartSecuritySchema,
   /** Changes whenever the Pods must be replaced. */

@@ -8,7 +8,7 @@ const SOURCES = readSources('src');
 const PROGRAMS = [...SOURCES, ...readSources('bench'), ...readSources('scripts')];
 const BY_PATH = new Map(PROGRAMS.map((file) => [file.path, file]));
 
-const ENTRIES = ['src/main.ts', 'src/playground/main.ts', 'src/plugin/main.ts'];
+const ENTRIES = ['src/main.ts', 'scripts/playground-main.ts', 'src/plugin/main.ts'];
 
 /** The operator manages users and roles. Only agents change the membership. */
 const ETCD_FILES_OF_THE_OPERATOR = ['src/adapters/etcd/auth-api.ts', 'src/adapters/etcd/lazy-auth-client.ts'];
@@ -24,9 +24,8 @@ describe('imports', () => {
       if (file === undefined) {
         return false;
       }
-      // `quorate bench` is a command of the playground.
       if (!file.startsWith('src/')) {
-        return path !== 'src/playground/main.ts' || !file.startsWith('bench/');
+        return true;
       }
       const [from, to] = [componentOf(path), componentOf(file)];
       return from !== to && ALLOWED_IMPORTS[from]?.includes(to) !== true;

@@ -101,7 +101,6 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     ...adapters('etcd', 'backup-store'),
     ...playground('install', 'local', 'demo'),
   ],
-  playground: ['agent', 'operator', 'plugin', 'runtime/cli', 'playground/commands'],
 };
 
 /** Returns the component of a file such as `src/model/member.ts`. */

@@ -1,4 +1,4 @@
-/** B4: the cost of each task in a history with many segments, counted in listed and read objects. */
+/** The cost of each task in a history with many segments, counted in listed and read objects. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';

@@ -13,7 +13,7 @@ function aWorld(t: TestContext): BackupWorld {
 }
 
 describe('a point in time', () => {
-  it('B8: in the future is refused with the current time', async (t) => {
+  it('in the future is refused with the current time', async (t) => {
     const world = aWorld(t);
     await world.backUp();
     await assert.rejects(world.plan({ untilMs: world.nowMs + 1 }), {
@@ -22,7 +22,7 @@ describe('a point in time', () => {
     });
   });
 
-  it('B8: never includes a snapshot from later in the same second', async (t) => {
+  it('never includes a snapshot from later in the same second', async (t) => {
     const world = aWorld(t);
     await world.backUp();
     await world.put('later');

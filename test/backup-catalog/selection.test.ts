@@ -35,7 +35,7 @@ describe('the latest state', () => {
     assert.equal(await world.names({ schedule: 'nightly' }), 'day');
   });
 
-  it('B1: is the newest backup of any EtcdBackup, and the listing says the same', async (t) => {
+  it('is the newest backup of any EtcdBackup, and the listing says the same', async (t) => {
     const world = aWorld(t);
     await world.put('night');
     await world.backUp();
@@ -47,7 +47,7 @@ describe('the latest state', () => {
     ]);
   });
 
-  it('B2: is never a safety backup, which its revision still selects', async (t) => {
+  it('is never a safety backup, which its revision still selects', async (t) => {
     const world = aWorld(t);
     await world.put('good');
     await world.backUp();
@@ -85,7 +85,7 @@ describe('the latest state', () => {
     assert.equal(await world.names({ schedule: 'nightly', history: 'a1' }), 'unknown');
   });
 
-  it('B2: stays what an earlier attempt selected, even if that snapshot has expired', async (t) => {
+  it('stays what an earlier attempt selected, even if that snapshot has expired', async (t) => {
     const world = aWorld(t);
     await world.put('good');
     const { stored } = await world.backUp();
@@ -101,7 +101,7 @@ describe('the latest state', () => {
     await assert.rejects(snapshotOf(), { code: 'POINT_MISSING' });
   });
 
-  it('B7: is not an abandoned restore after the volumes went back', async (t) => {
+  it('is not an abandoned restore after the volumes went back', async (t) => {
     const world = aWorld(t);
     const living = world.etcd;
     await world.put('base');
@@ -246,7 +246,7 @@ describe('a store with the backups of two clusters with the same name', () => {
 
 describe('a store that is read from another directory level', () => {
   for (const prefix of ['prod/team/demo/', '']) {
-    it(`B11: restores from "${prefix}"`, async (t) => {
+    it(`restores from "${prefix}"`, async (t) => {
       const world = aWorld(t);
       await world.startArchive();
       for (let count = 0; count < 12; count++) {
@@ -269,7 +269,7 @@ describe('a store that is read from another directory level', () => {
   });
 });
 
-it('B13: the estimate of the highest revision covers every history, and rises with time', async (t) => {
+it('the estimate of the highest revision covers every history, and rises with time', async (t) => {
   const world = aWorld(t);
   await world.backUp();
   world.etcd = new ModelEtcd('b2', 1_000_000_011n);

@@ -19,7 +19,7 @@ const MEBIBYTE = 1024 ** 2;
 
 for (const version of TRIED_ETCD_VERSIONS) {
   describe(`etcd ${version}`, () => {
-    it('B15: a restore test compares the snapshot and the changes, with leases and authentication', async (t) => {
+    it('a restore test compares the snapshot and the changes, with leases and authentication', async (t) => {
       const source = await aSource(t, version);
       const { client, store } = source;
       const lease = await source.grant(3_600);
@@ -82,7 +82,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       });
     });
 
-    it('B3: a replay of many times the quota stays below it, and data that cannot fit is refused', async (t) => {
+    it('a replay of many times the quota stays below it, and data that cannot fit is refused', async (t) => {
       const source = await aSource(t, version);
       const archive = await source.archive({ volumeBytesMin: Infinity });
       let revision = 0n;
@@ -108,7 +108,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       });
     });
 
-    it('B9: replays changes onto a snapshot that was taken during an alarm', async (t) => {
+    it('replays changes onto a snapshot that was taken during an alarm', async (t) => {
       const source = await aSource(t, version);
       const [url, { maintenance }] = [source.etcd.clientUrl, source.apis];
       const status = await maintenance.status(url, t.signal);
@@ -124,7 +124,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.deepEqual(await client.getAll().keys(), ['after', 'writable']);
     });
 
-    it('B16: restores the leases and TTLs that the cluster had', async (t) => {
+    it('restores the leases and TTLs that the cluster had', async (t) => {
       const source = await aSource(t, version);
       const revoke = (ID: string) => source.client.leaseClient.leaseRevoke({ ID });
       const [inSnapshot, endsLater, withoutKeys] = [
@@ -159,7 +159,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       });
     });
 
-    it('B9: records the exact revision of a snapshot that is taken under load', async (t) => {
+    it('records the exact revision of a snapshot that is taken under load', async (t) => {
       const source = await aSource(t, version);
       let isWriting = true;
       const write = async (writer: number): Promise<void> => {
@@ -220,7 +220,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
 
 const [VERSION = ''] = TRIED_ETCD_VERSIONS;
 
-it('B6: archives and backs up a cluster whose watch responses exceed 4 MiB', async (t) => {
+it('archives and backs up a cluster whose watch responses exceed 4 MiB', async (t) => {
   const source = await aSource(t, VERSION, { 'max-request-bytes': 10 * MEBIBYTE });
   const archive = await source.archive();
   await archive.stored(await source.put('large', randomBytes(5 * MEBIBYTE)));
@@ -228,7 +228,7 @@ it('B6: archives and backs up a cluster whose watch responses exceed 4 MiB', asy
   assert.equal((await source.backUp()).cluster.timeline, undefined);
 });
 
-it('B12: a backup ends if its member stops in the middle of the snapshot', async (t) => {
+it('a backup ends if its member stops in the middle of the snapshot', async (t) => {
   const source = await aSource(t, VERSION);
   for (let key = 0; key < 20; key++) {
     await source.put(`k${key}`, randomBytes(1_000_000));

@@ -112,7 +112,7 @@ e2eTest(
 );
 
 e2eTest(
-  'B2: a restore of a schedule keeps its first choice after an eviction, and the next one skips the safety backup',
+  'a restore of a schedule keeps its first choice after an eviction, and the next one skips the safety backup',
   { minutes: 10 },
   async (testbed) => {
     const cluster = await createBackedUpCluster(testbed, { size: 1 });

@@ -8,7 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { IMAGE_FILES } from '../../scripts/image/image-files.ts';
 import { layOutImage } from '../../scripts/image/lay-out-image.ts';
-import { IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
+import { BACKUP_PROGRAM, IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
 import { LOW_MEMORY_NODE_FLAGS } from '../../src/runtime/low-memory-settings.ts';
 import { readSources, type SourceFile } from '../architecture/source-files.ts';
 
@@ -117,6 +117,12 @@ describe('the program in the image', () => {
     );
     const bytes = (await Promise.all(files)).reduce((sum, { size }) => sum + size, 0);
     assert.ok(bytes <= 3_400_000, `${bytes} bytes`);
+  });
+
+  it('names functions in a stack trace', async () => {
+    const job = promisify(execFile)(process.execPath, [join(scratch, 'first', BACKUP_PROGRAM), 'defrag']);
+    const { stdout, stderr } = await job.catch((error) => error);
+    assert.match(stdout + stderr, /at (async )?runDefrag\w* /);
   });
 
   it('runs like the bundle', async () => {

@@ -14,6 +14,8 @@ test('the demo writes its JSON report, prints its table and leaves no files behi
   assert.equal(code, 0, stdout);
   assert.match(stdout, /^All checks passed\.$/m);
   assert.match(stdout, /│ scale:1 +│/);
+  assert.match(stdout, /demo-1 .*learner/);
+  assert.doesNotMatch(stdout, /no response from|\(process \d+\)|Waiting/);
   const report = JSON.parse(readFileSync(file, 'utf8'));
   assert.deepEqual(
     report.steps.map((step: { step: string; voters: number }) => [step.step, step.voters]),
@@ -36,7 +38,7 @@ test('the demo writes its JSON report, prints its table and leaves no files behi
 
 test('Ctrl-C stops the demo and all processes that it started', async (t) => {
   const temporary = temporaryFolder(t);
-  const { child, outcome } = startProgram(BUNDLE, ['demo', '--size', '1'], { TMPDIR: temporary });
+  const { child, outcome } = startProgram(BUNDLE, ['demo', '--size', '1', '--plain'], { TMPDIR: temporary });
   const pids: string[] = [];
   let isInterrupted = false;
   child.stdout?.on('data', (chunk: Buffer) => {

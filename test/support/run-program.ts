@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 /** The entry point with all commands. It runs from source, so it needs no build and counts toward coverage. */
-export const SOURCES = join(import.meta.dirname, '../../src/playground/main.ts');
+export const SOURCES = join(import.meta.dirname, '../../scripts/playground-main.ts');
 
 /** The same commands, bundled by `make bundle`. The bundle starts faster, which matters for tests that start agents. */
 export const BUNDLE = join(import.meta.dirname, '../../dist/bin/playground.cjs');

@@ -1,5 +1,5 @@
 /**
- * Creates the first restore record of a cluster. Format 1 (commit c71bb81) kept the state of a restore in the keys
+ * Creates the first restore record of a cluster. Format 1 kept the state of a restore in the keys
  * `restore`, `return` and `hold`, and in the status of the EtcdRestore. A restore that was running continues.
  */
 import type { RestoreRecord, Transaction } from '../restore-progress-record.ts';

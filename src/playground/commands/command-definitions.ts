@@ -73,7 +73,7 @@ function demoCommand(): Command {
     )
     .option('--network <prefix>', 'use IPv6 addresses with this /64 prefix, such as fd71:7:7:7')
     .option('--keep', 'keep the state directory, so that `quorate up --state` can restart the cluster', false)
-    .option('--plain', 'print one line per event instead of the live dashboard', false)
+    .option('--plain', 'print every event, instead of the live dashboard or the main decisions', false)
     .option('--no-settle', 'start each demo step immediately, even if etcd still rejects membership changes')
     .addHelpText('after', DEMO_HELP)
     .action(async (options: DemoArguments, command: Command) => {

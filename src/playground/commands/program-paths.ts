@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * Returns the absolute path of the running script: the bundle, or `src/playground/main.ts` in a checkout. The
+ * Returns the absolute path of the running script: the bundle, or `scripts/playground-main.ts` in a checkout. The
  * supervisor is started from this path, in any working directory.
  * @throws Error if Node is not running a file, as with `node -e`
  */
@@ -20,5 +20,7 @@ export function thisProgram(): string {
  */
 export function agentProgram(): string {
   const here = thisProgram();
-  return here.endsWith('.ts') ? join(dirname(here), '..', 'main.ts') : join(dirname(here), 'quorate.cjs');
+  return here.endsWith('.ts')
+    ? join(dirname(here), '..', 'src', 'main.ts')
+    : join(dirname(here), 'quorate.cjs');
 }

@@ -19,7 +19,7 @@ import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import type { DemoBackup } from '../demo/backup-steps.ts';
 import { type DemoReport, renderDemoReport } from '../demo/demo-report.ts';
 import { defaultSteps, parseSteps, planDemoSteps, type Step } from '../demo/demo-steps.ts';
-import { type DemoView, liveView, plainView } from '../demo/demo-view.ts';
+import { briefView, type DemoView, liveView, plainView } from '../demo/demo-view.ts';
 import { runDemo } from '../demo/run-demo.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { randomSeed } from '../local/allocate-address-block.ts';
@@ -135,9 +135,13 @@ function textStream({ json }: DemoArguments): NodeJS.WriteStream {
 
 function viewFor(options: DemoArguments): DemoView {
   const stream = textStream(options);
-  return stream.isTTY && !options.plain && process.env['TERM'] !== 'dumb'
+  const lines = plainView((line) => stream.write(line), Date.now());
+  if (options.plain) {
+    return lines;
+  }
+  return stream.isTTY && process.env['TERM'] !== 'dumb'
     ? liveView(stream, paintFor(stream, process.env))
-    : plainView((line) => stream.write(line), Date.now());
+    : briefView(lines);
 }
 
 function printReport(options: DemoArguments, report: DemoReport, keptFolder: string | null): void {

@@ -117,7 +117,7 @@ export class DemoEventRouter {
   }
 
   #addMessage(who: string, text: string, tone: Tone): void {
-    this.#addEntry({ atMs: Date.now(), who, text, tone });
+    this.#addEntry({ atMs: Date.now(), who, text, tone, isMajor: tone !== 'plain' });
   }
 
   #addEntry(entry: TimelineEntry): void {

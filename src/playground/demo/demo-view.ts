@@ -54,3 +54,20 @@ export function plainView(write: (line: string) => void, startedAtMs: number): D
     stop: () => undefined,
   };
 }
+
+/** Returns a view that omits the minor entries, and the retries of a decision. */
+export function briefView(view: DemoView): DemoView {
+  const lastTexts = new Map<string, string>();
+  return {
+    ...view,
+    addEntry: (entry) => {
+      if (entry.tone === 'step') {
+        lastTexts.clear();
+      }
+      if (entry.isMajor && lastTexts.get(entry.who) !== entry.text) {
+        lastTexts.set(entry.who, entry.text);
+        view.addEntry(entry);
+      }
+    },
+  };
+}

@@ -1,5 +1,6 @@
 /** Converts each event of a demo to one line of text, for the live dashboard and for plain output. */
 import * as v from 'valibot';
+import type { DecisionKind } from '../../model/agent-decision.ts';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
 import type { AgentLine } from '../local/agent-log.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
@@ -15,9 +16,11 @@ export type TimelineEntry = {
   readonly who: string;
   readonly text: string;
   readonly tone: Tone;
+  /** Set for a step, a fault, or a decision that changes the cluster. Only these entries are printed without `--plain`. */
+  readonly isMajor?: boolean;
 };
 
-type EntryContent = { readonly text: string; readonly tone: Tone };
+type EntryContent = Omit<TimelineEntry, 'atMs' | 'who'>;
 
 /** Returns the entry for a supervisor event. `cluster` is the name of the StatefulSet. */
 export function entryOfEvent(event: ClusterEvent, cluster: string): TimelineEntry {
@@ -44,13 +47,13 @@ function describeEvent(event: ClusterEvent): EntryContent {
     case 'pre-stop-called':
       return { text: 'preStop: asking the agent whether to leave the cluster', tone: 'plain' };
     case 'pre-stop-returned':
-      return { text: `preStop: ${describeLeaveResponse(event.answer)}`, tone: 'plain' };
+      return { text: `preStop: ${describeLeaveResponse(event.answer)}`, tone: 'plain', isMajor: true };
     case 'volume-emptied':
-      return { text: 'volume wiped', tone: 'bad' };
+      return { text: 'volume wiped', tone: 'bad', isMajor: true };
     case 'orphans-ended':
       return { text: `killed ${event.count} orphaned process(es) of a previous supervisor`, tone: 'plain' };
     case 'trouble':
-      return { text: event.message, tone: 'bad' };
+      return { text: event.message, tone: 'bad', isMajor: true };
   }
 }
 
@@ -78,6 +81,17 @@ const LEVEL_WARN = 40;
 /** This decision only updates the volume marker just before another decision, so the timeline omits it. */
 const QUIET_DECISION = 'write-marker';
 
+const MAJOR_DECISIONS: ReadonlySet<string> = new Set<DecisionKind>([
+  'seed',
+  'resume',
+  'join-as-learner',
+  'promote-self',
+  'remove-lost-identity',
+  'remove-orphan',
+  'set-data-aside',
+  'take-restored-data',
+]);
+
 /** Returns the entry for a line of an agent's log, or undefined for most lines. */
 export function entryOfLine(who: string, line: AgentLine, atMs: number): TimelineEntry | undefined {
   const call = membershipCallIn(line);
@@ -88,7 +102,13 @@ export function entryOfLine(who: string, line: AgentLine, atMs: number): Timelin
   const message = typeof line['msg'] === 'string' ? line['msg'] : '';
   const decision = line['decision'];
   if (typeof decision === 'string' && decision !== QUIET_DECISION) {
-    return { atMs, who, text: message, tone: decision === 'settled' ? 'good' : 'plain' };
+    return {
+      atMs,
+      who,
+      text: message,
+      tone: decision === 'settled' ? 'good' : 'plain',
+      isMajor: MAJOR_DECISIONS.has(decision),
+    };
   }
   const level = line['level'];
   return typeof level === 'number' && level >= LEVEL_WARN

@@ -12,7 +12,7 @@ import type { BackupJobConfig } from '../../../src/resources/backup/backup-job-c
 import { BackupWorld } from '../support/backup-world.ts';
 
 describe('a backup', () => {
-  it('B12: continues with another member if the first stops sending', async (t) => {
+  it('continues with another member if the first stops sending', async (t) => {
     const world = new BackupWorld();
     const { members, maintenance, snapshots } = world.apis;
     const [{ value: list }, { value: status }, { snapshot }] = [
@@ -42,7 +42,7 @@ describe('a backup', () => {
     });
   });
 
-  it('B6: is taken even if the comparison with the stored changes fails', async (t) => {
+  it('is taken even if the comparison with the stored changes fails', async (t) => {
     const world = new BackupWorld();
     await world.startArchive();
     await world.put('a');
@@ -85,7 +85,7 @@ it('a re-created one-time EtcdBackup keeps its first result until its ttl has pa
   assert.ok(status.conditions?.[0]?.message.includes(second.stored.name));
 });
 
-it('B10: the checksum file of another tool is not a damaged manifest', () => {
+it('the checksum file of another tool is not a damaged manifest', () => {
   for (const file of [
     { sha256: 'a'.repeat(64) },
     { format: 2, sha256: 'a'.repeat(64), cluster: 'prod' },

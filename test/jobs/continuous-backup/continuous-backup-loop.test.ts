@@ -158,7 +158,7 @@ describe('the archive', () => {
     );
   });
 
-  it('S1, S2: stores segments while it is behind, and asks for each TTL once, without waiting for it', async (t) => {
+  it('stores segments while it is behind, and asks for each TTL once, without waiting for it', async (t) => {
     const world = await aRunningArchive(t, (before) => Object.assign(before, { maxLagMs: 1_000 }));
     await world.stopArchive();
     for (let count = 0; count < 600; count++) {

@@ -47,7 +47,7 @@ describe('a Replace', () => {
     assert.partialDeepStrictEqual(run.facts.stored.source, { generation: 2, url: 'http://10.0.0.10:2384' });
   });
 
-  it('B2: pins the first selection, and never offers the data of another', () => {
+  it('pins the first selection, and never offers the data of another', () => {
     const run = new RestoreRun(aRequest('back'));
     const selection = { history: 'a1', snapshot: 'monday', revision: 7 };
     run.settle();

@@ -15,7 +15,7 @@ import {
 
 const run = promisify(execFile);
 
-const PROGRAM = join(import.meta.dirname, '../../../src/playground/main.ts');
+const PROGRAM = join(import.meta.dirname, '../../../scripts/playground-main.ts');
 
 type Outcome = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 

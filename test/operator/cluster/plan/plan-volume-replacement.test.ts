@@ -105,7 +105,7 @@ const replacing = (storage: { readonly storageClassName?: string } = {}) =>
   anObservedCluster().withSpec({ storage: { ...storage, updateStrategy: 'Replace' } });
 const UNCHECKED = { check: null };
 
-describe('M13: the check of a new volume', () => {
+describe('the check of a new volume', () => {
   const moving = replacing(ofClass('new'));
 
   it('precedes the change of the PVC template, and each deletion', () => {
@@ -141,7 +141,7 @@ describe('M13: the check of a new volume', () => {
   });
 });
 
-describe('M13: a reverted change of the class', () => {
+describe('a reverted change of the class', () => {
   const lastSeen = (cluster: AnObservedCluster, id = aRow(2).id) =>
     cluster.stuck(2, 'FailedMount').withStatusFields({
       members: [{ name: 'demo-2', id, observedAt: new Date(NOW_MS - 30_000).toISOString() }],
