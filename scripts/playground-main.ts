@@ -6,12 +6,12 @@ import { benchCommand } from '../bench/local/bench-command.ts';
 import { agentCommand } from '../src/agent/command.ts';
 import { operatorCommand } from '../src/operator/command.ts';
 import { etcdCommand, localClusterCommands } from '../src/playground/commands/command-definitions.ts';
-import { ctlCommand } from '../src/plugin/commands/root-command.ts';
+import { rootCommand } from '../src/plugin/commands/root-command.ts';
 import { runCommandLine } from '../src/runtime/cli/command-line.ts';
 
 runCommandLine('A self-organizing etcd for Kubernetes, which you can also try on this machine.', [
   ...localClusterCommands(),
-  ctlCommand('ctl'),
+  rootCommand('ctl'),
   agentCommand(),
   operatorCommand(),
   etcdCommand(),

@@ -9,7 +9,7 @@ import { runPrepare } from './chart/run-prepare.ts';
 import { runSetup } from './chart/run-setup.ts';
 import { runChartBackup } from './chart/take-backup.ts';
 import { runBackupJob } from './jobs/backup/run-backup-job.ts';
-import { runArchive } from './jobs/continuous-backup/run-continuous-backup-pod.ts';
+import { runContinuousBackupPod } from './jobs/continuous-backup/run-continuous-backup-pod.ts';
 import { runDefrag } from './jobs/defrag/run-defrag.ts';
 import { isPermanent, problemOf } from './jobs/job-runtime/job-errors.ts';
 import { runStoreCheck } from './jobs/job-runtime/report-stored-backups.ts';
@@ -30,7 +30,7 @@ const TASKS = {
   restore: runRestoreJob,
   receive: receiveUpload,
   'check-source': runSourceCheck,
-  archive: runArchive,
+  archive: runContinuousBackupPod,
   check: runStoreCheck,
   drill: runRestoreTest,
   defrag: runDefrag,

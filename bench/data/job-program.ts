@@ -2,16 +2,16 @@
 
 import { createReadStream, createWriteStream, readFileSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { openStore } from '../../src/adapters/backup-store/open-store.ts';
 import type { StoreSettings } from '../../src/adapters/backup-store/store-settings.ts';
 import { openBackupApis } from '../../src/adapters/etcd/etcd3-connect-for-backups.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
-import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { takeCatalogedBackup } from '../../src/jobs/backup/take-backup.ts';
-import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { runContinuousBackupLoop } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { pruneBackups } from '../../src/jobs/retention/prune-backups.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
@@ -52,7 +52,7 @@ const NEVER = new AbortController().signal;
 const KEY = { bytes: Buffer.alloc(32, 'secret'), id: 'be9c4be9c4be9c40', earlier: [] };
 
 async function backUp(
-  store: BackupStore,
+  store: BackupStoreClient,
   clientUrls: readonly string[],
   isCompressedAndEncrypted: boolean,
 ): Promise<void> {
@@ -75,13 +75,13 @@ async function backUp(
 
 /** Prints a line when it starts to follow the cluster, and a line with the last revision of each stored segment. */
 async function archive(
-  store: BackupStore,
+  store: BackupStoreClient,
   { clientUrls, maxLagMs = MAX_LAG_MS, quotaBytes }: Extract<JobConfig, { work: 'archive' }>,
 ): Promise<void> {
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
   const apis = openBackupApis();
-  await archiveCluster(
+  await runContinuousBackupLoop(
     {
       ...apis,
       store,
@@ -102,10 +102,13 @@ async function archive(
   apis.close();
 }
 
-async function restore(store: BackupStore, config: Extract<JobConfig, { work: 'restore' }>): Promise<void> {
+async function restore(
+  store: BackupStoreClient,
+  config: Extract<JobConfig, { work: 'restore' }>,
+): Promise<void> {
   const { programs, workDirectory, revision, version, peerUrl, quotaBytes } = config;
   const { etcd, etcdutl } = programs;
-  await buildSelectedData(
+  await buildFromRestorePoint(
     { store, key: undefined, etcdutl, hasher: etcdutl, etcd: createPrivateEtcd(etcd) },
     {
       kind: 'newest',
@@ -147,7 +150,7 @@ export async function run(config: JobConfig): Promise<void> {
       throw new Error(refused);
     }
   } else if (config.work === 'list') {
-    summaryOf((await readCatalog(store, '', NEVER)).histories);
+    summarizeStoredBackups((await readCatalog(store, '', NEVER)).histories);
   } else if (config.work === 'upload') {
     await store.write(config.name, createReadStream(config.file), NEVER);
   } else if (config.work === 'download') {

@@ -11,7 +11,7 @@ import { clearNamespaces, RUN_LABEL } from '../../scripts/e2e/clear-namespaces.t
 import { type E2eSettings, readSettings } from '../../scripts/e2e/e2e-settings.ts';
 import { installOperator, MANIFEST } from '../../scripts/e2e/install-operator.ts';
 import { layOutImage, provideEtcd, provideImage } from '../../scripts/e2e/load-images.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
@@ -129,12 +129,12 @@ async function setUp(
   });
 }
 
-async function openApi(): Promise<ReturnType<typeof createHttpObjectApi>> {
+async function openApi(): Promise<ReturnType<typeof createHttpObjectClient>> {
   const found = await findCredentials({ kind: 'usual' }, () => systemClock.nowMs());
   if (found.kind === 'unusable') {
     throw new Error(found.why);
   }
-  return createHttpObjectApi({
+  return createHttpObjectClient({
     transport: createHttpTransport(found.credentials),
     fieldManager: 'quorate-bench',
   });

@@ -1,7 +1,7 @@
 /** Records the actions of agents, with timestamps from this process's monotonic clock. */
 import { membershipCallIn } from '../../src/playground/demo/membership-call-count.ts';
 import type { AgentLine } from '../../src/playground/local/agent-log.ts';
-import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
+import type { LocalClusterEvent } from '../../src/playground/local/cluster-event.ts';
 
 export type TraceEntry = { readonly atMs: number; readonly ordinal: number } & (
   | { readonly kind: 'process'; readonly pid: number }
@@ -34,7 +34,7 @@ export class ClusterTrace {
     return performance.now();
   }
 
-  recordEvent(event: ClusterEvent): void {
+  recordEvent(event: LocalClusterEvent): void {
     if (event.kind === 'container-started' && event.container === 'agent') {
       this.#record({ ...at(event.ordinal), kind: 'process', pid: event.pid });
     }

@@ -1,7 +1,7 @@
 /** Starts a local quorate cluster and traces its agents. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
+import { MemberStateTracker } from '../../src/playground/demo/track-member-states.ts';
 import {
   type LocalCluster,
   type LocalClusterOptions,
@@ -16,7 +16,7 @@ export type QuorateCluster = {
   readonly local: LocalCluster;
   readonly trace: ClusterTrace;
   /** Receives all cluster events, but polls the agents only after `start` is called. */
-  readonly watch: MemberWatch;
+  readonly watch: MemberStateTracker;
   readonly access: EtcdAccess;
   /** Waits until the member with ordinal `through` returns the desired member list. */
   readonly waitForMembers: (desired: DesiredMembers, through: number, signal: AbortSignal) => Promise<void>;
@@ -32,7 +32,7 @@ export async function startQuorateCluster(
   options: Pick<LocalClusterOptions, 'backOff'> = {},
 ): Promise<QuorateCluster> {
   const trace = new ClusterTrace();
-  const watch = new MemberWatch();
+  const watch = new MemberStateTracker();
   const access = openEtcdAccess();
   const local = await startLocalCluster(
     {

@@ -1,11 +1,11 @@
 /** Uses the demo's writer as a client of the measured cluster. The client writes only during a step. */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
+import { ContinuousWriteClient } from '../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
 import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 
 export type Traffic = {
-  readonly writer: Writer;
+  readonly writer: ContinuousWriteClient;
   /**
    * Writes continuously from before `action` starts until after it finishes. Returns the action's result and the
    * longest write gap.
@@ -39,7 +39,7 @@ export function startTraffic(keys: KeyValueApi, endpoints: () => readonly string
   const stopping = new AbortController();
   const nowMs = (): number => performance.now();
   const ledger = new WriteLedger(nowMs());
-  const writer = new Writer({
+  const writer = new ContinuousWriteClient({
     api: keys,
     ledger,
     nowMs,

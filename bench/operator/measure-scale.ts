@@ -2,7 +2,7 @@
 import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { startFakeKubernetes } from '../../test/support/fake-kubernetes.ts';
@@ -165,7 +165,7 @@ function startTracker(cleanup: AsyncDisposableStack, server: RealApiServer): Rea
     read: async () => ({ headers: { authorization: `Bearer ${server.token}` }, tls: { ca: server.ca } }),
   });
   cleanup.defer(() => transport.close());
-  const tracker = createReadinessTracker(createHttpObjectApi({ transport, fieldManager: 'bench' }));
+  const tracker = createReadinessTracker(createHttpObjectClient({ transport, fieldManager: 'bench' }));
   const stop = new AbortController();
   const running = tracker.run(stop.signal);
   cleanup.defer(async () => {

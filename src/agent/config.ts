@@ -6,7 +6,7 @@
 import * as v from 'valibot';
 import type { ClusterNames } from '../model/member-names-and-urls.ts';
 import { LOG_LEVELS, type LogLevel } from '../runtime/log-level.ts';
-import { type Derived, deriveSettings, type Environment } from './derived-settings.ts';
+import { type AgentEnvironment, type Derived, deriveSettings } from './derived-settings.ts';
 import { type PodAddresses, podAddresses } from './pod-addresses.ts';
 import {
   findMissingTlsDirectories,
@@ -133,7 +133,7 @@ const environmentSchema = v.object({
 type Variables = v.InferOutput<typeof environmentSchema>;
 
 /** Reads the agent's configuration from `environment`. */
-export function readAgentConfig(environment: Environment): ConfigResult {
+export function readAgentConfig(environment: AgentEnvironment): ConfigResult {
   const problems: string[] = [];
   const report = (problem: string): void => void problems.push(problem);
   const parsed = v.safeParse(environmentSchema, environment, { abortPipeEarly: true });
@@ -194,7 +194,7 @@ function namesOf(variables: Variables): ClusterNames {
   };
 }
 
-function describeIssue(issue: v.BaseIssue<unknown>, environment: Environment): string {
+function describeIssue(issue: v.BaseIssue<unknown>, environment: AgentEnvironment): string {
   const name = v.getDotPath(issue) ?? 'environment';
   const value = environment[name];
   const requirement = issue.type === 'optional' || value === undefined ? 'must be set' : issue.message;

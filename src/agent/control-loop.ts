@@ -1,5 +1,5 @@
 import { type Decision, isSameDecision } from '../model/agent-decision.ts';
-import type { History, MemberView } from '../model/agent-observed-state.ts';
+import type { DecisionHistory, MemberView } from '../model/agent-observed-state.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import type { Log } from '../runtime/logger.ts';
@@ -65,15 +65,19 @@ function withPersistentFailure(
       };
 }
 
-type CycleDeps = {
-  readonly rules: Pick<Rules, 'decide' | 'remember' | 'handlingOf'>;
+type ControlLoopDeps = {
+  readonly rules: Pick<Rules, 'decide' | 'updateHistory' | 'handlingOf'>;
   readonly clock: Clock;
   readonly logger: Log;
   readonly metrics: Pick<AgentMetrics, 'recordDecision'>;
   readonly observer: Observer;
   readonly waker: Waker;
   readonly hashes: Pick<HashComparison, 'check' | 'abandon' | 'watchRevisions'>;
-  readonly perform: (view: MemberView, decision: Decision, signal: AbortSignal) => Promise<ActionResult>;
+  readonly applyDecision: (
+    view: MemberView,
+    decision: Decision,
+    signal: AbortSignal,
+  ) => Promise<ActionResult>;
   readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
   readonly onGateAnswered: () => void;
   readonly onDataQuarantined: () => void;
@@ -93,15 +97,15 @@ const RELOG_MS_MIN = 10_000;
  * The agent's only control loop: observe, decide, perform at most one action, repeat. The rest of the process can only
  * wake the loop.
  */
-export class Cycle {
-  readonly #deps: CycleDeps;
-  #history: History;
+export class ControlLoop {
+  readonly #deps: ControlLoopDeps;
+  #history: DecisionHistory;
   #toConfirm: Decision | undefined;
   #failing: PersistentFailure | undefined;
   #current: { readonly decision: Decision; readonly sinceMs: number } | undefined;
   #logged = { words: '', atMs: 0 };
 
-  constructor(deps: CycleDeps) {
+  constructor(deps: ControlLoopDeps) {
     this.#deps = deps;
     this.#history = emptyHistory(deps.clock.nowMs());
   }
@@ -146,7 +150,7 @@ export class Cycle {
       return 0;
     }
     const decision = rules.decide(view);
-    this.#history = rules.remember(view, decision);
+    this.#history = rules.updateHistory(view, decision);
     const course = rules.handlingOf(decision, this.#toConfirm);
     this.#toConfirm = course.kind === 'confirm' ? decision : undefined;
     this.#publishDecision(view, withPersistentFailure(decision, this.#failing, view.nowMs));
@@ -176,9 +180,9 @@ export class Cycle {
   }
 
   async #act(view: MemberView, decision: Decision, signal: AbortSignal): Promise<number> {
-    const { logger, observer, clock, perform } = this.#deps;
+    const { logger, observer, clock, applyDecision } = this.#deps;
     const startedMs = clock.nowMs();
-    const result = await perform(view, decision, signal);
+    const result = await applyDecision(view, decision, signal);
     observer.invalidate();
     this.#failing = trackPersistentFailure(this.#failing, decision, result, clock.nowMs());
     switch (result.kind) {

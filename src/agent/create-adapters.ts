@@ -27,7 +27,7 @@ import {
   type EtcdPerformanceApi,
 } from '../adapters/etcd/read-performance-metrics.ts';
 import type { SourceApi } from '../adapters/etcd/source-api.ts';
-import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/startup-status-reader.ts';
+import { type BootStatusApi, createStartupStatusReader } from '../adapters/etcd/startup-status-reader.ts';
 import { createFileVolumeStore } from '../adapters/volume/filesystem-member-volume.ts';
 import type { VolumeStore } from '../adapters/volume/member-volume-interface.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../model/member-names-and-urls.ts';
@@ -36,14 +36,14 @@ import type { Clock } from '../runtime/clock.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { trackOutboundSockets } from '../runtime/outbound-sockets.ts';
-import type { PerformDeps } from './act/apply-decision.ts';
+import type { ApplyDecisionDeps } from './act/apply-decision.ts';
 import { fetchRestored } from './act/apply-volume-decision.ts';
 import { stopEtcd } from './act/stop-etcd.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
 import { checkRestoreSpace } from './decide/restore/check-restore-disk-space.ts';
-import { createHttpClusterApi } from './kubernetes/http-kubernetes-client.ts';
-import type { ClusterApi } from './kubernetes/kubernetes-client-interface.ts';
+import { createHttpKubernetesClient } from './kubernetes/http-kubernetes-client.ts';
+import type { KubernetesClient } from './kubernetes/kubernetes-client-interface.ts';
 import { trackPodsWithoutAgent } from './kubernetes/track-pods-without-agent.ts';
 import { type AddressBook, createAddressBook, type KnownName } from './observe/host-name-resolver.ts';
 import { type AgentHttp, createAgentHttp } from './observe/peer-agent-http-client.ts';
@@ -54,7 +54,7 @@ const API_CONNECTIONS_MAX = 2;
 
 export type AgentAdapters = {
   readonly agents: AgentHttp;
-  readonly api: ClusterApi;
+  readonly api: KubernetesClient;
   readonly resolver: Resolver;
   readonly addresses: AddressBook;
   readonly members: MemberApi;
@@ -64,8 +64,8 @@ export type AgentAdapters = {
   readonly boot: BootStatusApi;
   readonly etcdPace: EtcdPerformanceApi;
   readonly volume: VolumeStore;
-  readonly fetchRestored: PerformDeps['fetchRestored'];
-  readonly stopEtcd: PerformDeps['stopEtcd'];
+  readonly fetchRestored: ApplyDecisionDeps['fetchRestored'];
+  readonly stopEtcd: ApplyDecisionDeps['stopEtcd'];
   readonly close: () => Promise<void>;
 };
 
@@ -113,7 +113,7 @@ export async function createAgentAdapters(
     auth: createEtcd3AuthApi(clients),
     peers,
     source,
-    boot: createBootStatusApi(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),
+    boot: createStartupStatusReader(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),
     etcdPace: createEtcdPerformanceApi(peerHttp, metricsUrl),
     volume,
     fetchRestored: (source, fetchSignal) =>
@@ -183,9 +183,9 @@ function createUrlResolver(resolver: Resolver, own: KnownName, ownUrl: string): 
       : resolveUrlHost(resolver, clientUrl, signal);
 }
 
-function openApi(config: AgentConfig, clock: Clock, http: HttpClient): ClusterApi {
+function openApi(config: AgentConfig, clock: Clock, http: HttpClient): KubernetesClient {
   const { apiTokenFile, apiCaFile } = config;
-  return createHttpClusterApi({
+  return createHttpKubernetesClient({
     http,
     clock,
     apiUrl: config.apiUrl,

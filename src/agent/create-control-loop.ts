@@ -7,17 +7,17 @@ import { QUOTA_BYTES_DEFAULT } from '../model/disk-space-budget.ts';
 import { clientUrlOf } from '../model/member-names-and-urls.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Log } from '../runtime/logger.ts';
-import { perform } from './act/apply-decision.ts';
+import { applyDecision } from './act/apply-decision.ts';
 import { createMembershipCalls } from './act/membership-calls.ts';
 import { type AgentMetrics, ChangeTimer } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
-import { Cycle } from './control-loop.ts';
+import { ControlLoop } from './control-loop.ts';
 import type { AgentAdapters } from './create-adapters.ts';
 import { RULES, type Rules } from './decide/decision-functions.ts';
 import { migrationOf } from './decide/migration/join-source.ts';
 import { canAcceptClients } from './http/readiness.ts';
 import { createRemovalRecorder, waitForEtcdExit } from './leave/finish-removal.ts';
-import { leave } from './leave/run-prestop-hook.ts';
+import { runPreStopHook } from './leave/run-prestop-hook.ts';
 import { Observer } from './observe/collect-observations.ts';
 import { HashComparison } from './observe/hash-comparison.ts';
 import { LocalEtcdProbe } from './observe/local-etcd-probe.ts';
@@ -44,7 +44,7 @@ export type Loop = {
   /** Runs the loop until the agent's signal aborts. */
   readonly run: () => Promise<void>;
   /** The preStop hook. */
-  readonly hook: SingleFlight<Awaited<ReturnType<typeof leave>>>;
+  readonly hook: SingleFlight<Awaited<ReturnType<typeof runPreStopHook>>>;
   /** Makes the loop read the formation record. The operator requests this when a restore needs etcd stopped. */
   readonly recheck: () => void;
   /**
@@ -122,17 +122,17 @@ export function createLoop(
   const graceMs = config.graceSeconds * 1_000;
   const hook = singleFlight(async () => {
     const calledAtMs = clock.nowMs();
-    const verdict = await leave({ ...parts, recordRemoval, lastMigration, graceMs }, signal);
+    const verdict = await runPreStopHook({ ...parts, recordRemoval, lastMigration, graceMs }, signal);
     if (verdict.kind === 'leave') {
       metrics.recordChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
     }
     return waitForEtcdExit(parts, verdict, signal);
   });
   const timer = new ChangeTimer();
-  const cycle = new Cycle({
+  const cycle = new ControlLoop({
     ...parts,
     observer,
-    perform: (view, decision, iterationSignal) => perform(parts, view, decision, iterationSignal),
+    applyDecision: (view, decision, iterationSignal) => applyDecision(parts, view, decision, iterationSignal),
     onDecision: (view, decision, sinceMs) => {
       gate.expectSoon(view.etcd.kind !== 'running');
       const timed = timer.recordDecision(decision, view.nowMs);

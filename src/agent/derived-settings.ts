@@ -8,7 +8,7 @@ import { isSupported, parseEtcdVersion, SUPPORTED_MINORS } from '../model/etcd-v
 import { ORDINAL_MAX, ordinalOfPodName } from '../model/member-names-and-urls.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type AgentEnvironment = Readonly<Record<string, string | undefined>>;
 
 export type Derived = {
   readonly ordinal: number;
@@ -20,7 +20,7 @@ export type Derived = {
 };
 
 /** Parses the derived settings even if some variables are invalid, so that all problems are reported at once. */
-export function deriveSettings(environment: Environment, report: Report): Derived | undefined {
+export function deriveSettings(environment: AgentEnvironment, report: Report): Derived | undefined {
   const ordinal = readOrdinal(environment, report);
   const etcdVersion = readVersion(environment, report);
   const etcdOptions = readOptions(environment, etcdVersion, report);
@@ -42,7 +42,7 @@ export function deriveSettings(environment: Environment, report: Report): Derive
 type Report = (problem: string) => void;
 
 /** Returns undefined without a report if the cluster or Pod name is missing; the schema reports that. */
-function readOrdinal(environment: Environment, report: Report): number | undefined {
+function readOrdinal(environment: AgentEnvironment, report: Report): number | undefined {
   const { QUORATE_CLUSTER: cluster = '', QUORATE_POD_NAME: podName = '' } = environment;
   if (cluster === '' || podName === '') {
     return undefined;
@@ -54,7 +54,7 @@ function readOrdinal(environment: Environment, report: Report): number | undefin
   return ordinal;
 }
 
-function readVersion(environment: Environment, report: Report): EtcdVersion | undefined {
+function readVersion(environment: AgentEnvironment, report: Report): EtcdVersion | undefined {
   const text = environment['QUORATE_ETCD_VERSION'] ?? '';
   const version = parseEtcdVersion(text);
   if (version !== undefined && isSupported(version)) {
@@ -68,7 +68,7 @@ function readVersion(environment: Environment, report: Report): EtcdVersion | un
 }
 
 function readOptions(
-  environment: Environment,
+  environment: AgentEnvironment,
   version: EtcdVersion | undefined,
   report: Report,
 ): EtcdOptions | undefined {
@@ -98,7 +98,7 @@ function parseJsonObject(text: string): unknown {
   }
 }
 
-function readServers(environment: Environment, report: Report): readonly NameServer[] | undefined {
+function readServers(environment: AgentEnvironment, report: Report): readonly NameServer[] | undefined {
   const text = environment['QUORATE_DNS_SERVERS'];
   const servers = text === undefined ? undefined : parseServers(text);
   if (servers !== undefined && 'invalid' in servers) {
@@ -109,7 +109,7 @@ function readServers(environment: Environment, report: Report): readonly NameSer
 }
 
 /** Returns the API server URL from the variables that Kubernetes sets in every Pod ("Accessing the API from a Pod"). */
-function inClusterUrl(environment: Environment): string | undefined {
+function inClusterUrl(environment: AgentEnvironment): string | undefined {
   const host = environment['KUBERNETES_SERVICE_HOST'];
   const apiPort = environment['KUBERNETES_SERVICE_PORT'] ?? '443';
   if (host === undefined || host === '') {

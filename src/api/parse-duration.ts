@@ -9,7 +9,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 };
 
 /** Converts a duration such as `1h30m` to milliseconds. The format must already have been validated. */
-export function timeSpanMs(span: TimeSpan): number {
+export function parseDurationMs(span: TimeSpan): number {
   return [...span.matchAll(/([0-9]+)([smhdw])/g)].reduce(
     (sum, [, count, unit]) => sum + Number(count) * (UNIT_MS[unit ?? ''] ?? 0),
     0,

@@ -1,14 +1,14 @@
 /** Relates the histories in a store to each other. */
 
-import type { History } from './backup-revision-history.ts';
+import type { RevisionHistory } from './backup-revision-history.ts';
 import { endMsOf, isUsable, startMsOf } from './backup-revision-history.ts';
 import { SKEW_MS_MAX } from './segment-runs.ts';
 
 /** The histories of one EtcdCluster, oldest first. Each restore in place and each rollback adds a history. */
-type Lineage = readonly History[];
+type Lineage = readonly RevisionHistory[];
 
-export function lineagesOf(histories: readonly History[]): readonly Lineage[] {
-  let lineages: History[][] = [];
+export function lineagesOf(histories: readonly RevisionHistory[]): readonly Lineage[] {
+  let lineages: RevisionHistory[][] = [];
   for (const history of histories) {
     const related = lineages.filter((lineage) => lineage.some((other) => isSameCluster(history, other)));
     lineages = [...lineages.filter((lineage) => !related.includes(lineage)), [...related.flat(), history]];
@@ -16,7 +16,7 @@ export function lineagesOf(histories: readonly History[]): readonly Lineage[] {
   return lineages.map(oldestFirst);
 }
 
-function isSameCluster(a: History, b: History): boolean {
+function isSameCluster(a: RevisionHistory, b: RevisionHistory): boolean {
   return (
     a.folder === b.folder &&
     (a.clusterId === b.clusterId || a.clusterUids.some((uid) => b.clusterUids.includes(uid)))
@@ -39,7 +39,11 @@ function oldestFirst(lineage: Lineage): Lineage {
 }
 
 /** Returns whether `later` has replaced `earlier` through a restore in place, a rollback or a disaster recovery. */
-export function supersedes(lineages: readonly Lineage[], later: History, earlier: History): boolean {
+export function supersedes(
+  lineages: readonly Lineage[],
+  later: RevisionHistory,
+  earlier: RevisionHistory,
+): boolean {
   const own = lineages.find((lineage) => lineage.includes(later)) ?? [];
   if (own.includes(earlier)) {
     return own.indexOf(later) > own.indexOf(earlier) && !outlives(earlier, later);
@@ -64,7 +68,7 @@ const STORING_MS_MAX = 60_000;
  * Returns whether `a` was written after the end of `b`, which happens if the volumes go back to before a restore. The
  * store's clock can refute the clocks of the Pods, unless the objects might be copies with new modification times.
  */
-function outlives(a: History, b: History): boolean {
+function outlives(a: RevisionHistory, b: RevisionHistory): boolean {
   const isOriginal = [a, b].some((each) => Math.abs(each.storedAtMs - endMsOf(each)) < STORING_MS_MAX);
   return endMsOf(a) > endMsOf(b) && !(isOriginal && a.storedAtMs < b.storedAtMs);
 }
@@ -77,7 +81,10 @@ export type ClusterIdentity = {
   readonly parent?: string | undefined;
 };
 
-export function ownLineageOf(histories: readonly History[], { uid, clusterId }: ClusterIdentity): Lineage {
+export function ownLineageOf(
+  histories: readonly RevisionHistory[],
+  { uid, clusterId }: ClusterIdentity,
+): Lineage {
   return lineagesOf(histories)
     .filter((lineage) =>
       lineage.some((each) => each.clusterUids.includes(uid) || each.clusterId === clusterId),
@@ -86,7 +93,10 @@ export function ownLineageOf(histories: readonly History[], { uid, clusterId }: 
 }
 
 /** Returns the newest history of another cluster of the same name, if this cluster was not restored from that cluster. */
-export function predecessorOf(histories: readonly History[], cluster: ClusterIdentity): History | undefined {
+export function predecessorOf(
+  histories: readonly RevisionHistory[],
+  cluster: ClusterIdentity,
+): RevisionHistory | undefined {
   const lineages = lineagesOf(histories);
   const own = ownLineageOf(histories, cluster);
   const isRestoredFrom = (lineage: Lineage): boolean =>

@@ -26,7 +26,7 @@ export type HistoryIndex = {
   readonly manifests: readonly BackupManifest[];
 };
 
-export type History = {
+export type RevisionHistory = {
   /** The cluster ID. After the volumes of a cluster were rolled back, it has the suffix `.2`, `.3` and so on. */
   readonly id: string;
   /** `NAMESPACE/NAME/`, which all clusters of that name share. */
@@ -80,7 +80,10 @@ export function mayDecrypt(keyIds: readonly string[], keyId: string | null): boo
 }
 
 /** Returns the highest revision that these objects hold, or 0 if there are none. */
-export function newestRevisionOf({ snapshots, segments }: Pick<History, 'snapshots' | 'segments'>): bigint {
+export function newestRevisionOf({
+  snapshots,
+  segments,
+}: Pick<RevisionHistory, 'snapshots' | 'segments'>): bigint {
   return segments.reduce(
     (highest, { last }) => (last > highest ? last : highest),
     BigInt(snapshots.at(-1)?.revision ?? 0),
@@ -88,17 +91,17 @@ export function newestRevisionOf({ snapshots, segments }: Pick<History, 'snapsho
 }
 
 /** Returns the time of the oldest snapshot or change. */
-export function startMsOf({ snapshots, segments }: History): number {
+export function startMsOf({ snapshots, segments }: RevisionHistory): number {
   return Math.min(snapshots[0]?.takenAtMs ?? Infinity, segments[0]?.lastSeenAtMs ?? Infinity);
 }
 
 /** Returns the time of the newest snapshot or change. */
-export function endMsOf({ snapshots, segments }: History): number {
+export function endMsOf({ snapshots, segments }: RevisionHistory): number {
   return Math.max(snapshots.at(-1)?.takenAtMs ?? 0, segments.at(-1)?.lastSeenAtMs ?? 0);
 }
 
 /** Returns a one-line description that distinguishes this history from others. */
-export function describeHistory(history: History): string {
+export function describeHistory(history: RevisionHistory): string {
   const { id, folder, snapshots, clusterUids } = history;
   const uid = clusterUids.at(-1) ?? undefined;
   const revisions = `revisions ${snapshots[0]?.revision ?? '?'} to ${newestRevisionOf(history)}`;

@@ -1,6 +1,6 @@
 /** Bounds the revisions that clients can have seen, if nothing but the store has survived. */
 
-import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../adapters/backup-store/backup-store.ts';
 import { ignoring } from './catalog-errors.ts';
 import { listHistories } from './list-histories.ts';
 
@@ -15,7 +15,7 @@ const AGE_MS_MAX = 5 * 365 * 24 * 3_600_000;
  * @throws StoreError
  */
 export async function estimateHighestRevision(
-  store: BackupStore,
+  store: BackupStoreClient,
   folders: readonly string[],
   nowMs: number,
   signal: AbortSignal,

@@ -3,7 +3,7 @@
  * revision.
  */
 
-import type { History } from './backup-revision-history.ts';
+import type { RevisionHistory } from './backup-revision-history.ts';
 import { mayDecrypt } from './backup-revision-history.ts';
 import { PointMissingError } from './catalog-errors.ts';
 import type { Point } from './restorable-ranges.ts';
@@ -20,21 +20,25 @@ type Evidence = {
   readonly confirmed: Point | undefined;
 };
 
-/** Returns the runs that must be expanded before `locateTime` can find `timeMs` in them. */
-export function runsAt(history: History, timeMs: number): readonly Segment[] {
+/** Returns the runs that must be expanded before `findRevisionAtTime` can find `timeMs` in them. */
+export function runsAt(history: RevisionHistory, timeMs: number): readonly Segment[] {
   const floor = floorAt(history, timeMs)?.revision ?? -1n;
   return history.segments.filter(
     ({ count, first, last }) => count !== undefined && first <= floor + 1n && last > floor,
   );
 }
 
-function floorAt({ snapshots, segments }: History, timeMs: number): Point | undefined {
+function floorAt({ snapshots, segments }: RevisionHistory, timeMs: number): Point | undefined {
   const points = [...snapshots.map(pointOfSnapshot), ...segments.map(pointOfSegment)];
   return highestOf(points.filter((each) => each.timeMs <= timeMs));
 }
 
 /** @throws PointMissingError */
-export function locateTime(history: History, timeMs: number, { keyIds, confirmed }: Evidence): TimeLocation {
+export function findRevisionAtTime(
+  history: RevisionHistory,
+  timeMs: number,
+  { keyIds, confirmed }: Evidence,
+): TimeLocation {
   const floor = floorAt(history, timeMs);
   const unknownStateError = (why: string): PointMissingError =>
     new PointMissingError(
@@ -69,7 +73,7 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
   return { floor: floor.revision, segment: readable ?? next[0] };
 }
 
-function outageText(history: History, floor: Point, next: Segment | undefined): string {
+function outageText(history: RevisionHistory, floor: Point, next: Segment | undefined): string {
   const outage =
     next !== undefined && next.first <= floor.revision + 1n
       ? outagesOf(history).find(({ before }) => before.revision >= next.last)?.before

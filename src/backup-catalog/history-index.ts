@@ -5,10 +5,10 @@
 import { buffer } from 'node:stream/consumers';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import * as v from 'valibot';
-import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../adapters/backup-store/backup-store.ts';
 import { StoreError } from '../adapters/backup-store/store-error.ts';
 import { streamOf } from '../runtime/byte-stream.ts';
-import type { History, HistoryIndex } from './backup-revision-history.ts';
+import type { HistoryIndex, RevisionHistory } from './backup-revision-history.ts';
 import { isUsable } from './backup-revision-history.ts';
 import { manifestSchema } from './manifest.ts';
 import { locateManifest, manifestNameOf } from './read-backup-manifest.ts';
@@ -49,7 +49,7 @@ export function isIndexName(name: string): boolean {
 
 /** Returns the newest readable index among `names`, which are sorted. @throws StoreError if a retry can help */
 export async function readIndex(
-  store: BackupStore,
+  store: BackupStoreClient,
   directory: string,
   names: readonly string[],
   signal: AbortSignal,
@@ -89,7 +89,10 @@ type IndexOptions = {
 };
 
 /** Returns the index that `history` should have, or undefined if its current index is good enough. Pure. */
-export function nextIndexOf(history: History, { floor, margin }: IndexOptions): HistoryIndex | undefined {
+export function nextIndexOf(
+  history: RevisionHistory,
+  { floor, margin }: IndexOptions,
+): HistoryIndex | undefined {
   const { after, runs = [], manifests = [] } = history.index ?? {};
   const known = new Set(runs);
   const open = history.segments.filter((each) => !known.has(each));
@@ -136,8 +139,8 @@ function eachDirectory(nameOf: (kind: SegmentDirectory) => string): HistoryIndex
 
 /** Stores `index` as the successor of the indexes of `history`, and returns the names of those that are obsolete. */
 export async function writeIndex(
-  store: BackupStore,
-  { folder, id, indexNames }: History,
+  store: BackupStoreClient,
+  { folder, id, indexNames }: RevisionHistory,
   { after, runs, manifests }: HistoryIndex,
   signal: AbortSignal,
 ): Promise<readonly string[]> {

@@ -1,11 +1,11 @@
 /** Finds the histories in a store, with the names of their snapshots and indexes. The listing skips all segments. */
 
-import type { BackupStore, StoredObject } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient, StoredObject } from '../adapters/backup-store/backup-store.ts';
 import { StoreError } from '../adapters/backup-store/store-error.ts';
 import { etcdIdOfHex } from '../model/member.ts';
 import type { NamedBackup } from './backup-names.ts';
 import { readSnapshotName } from './backup-names.ts';
-import type { History } from './backup-revision-history.ts';
+import type { RevisionHistory } from './backup-revision-history.ts';
 import { isIndexName } from './history-index.ts';
 import {
   readSegmentName,
@@ -17,12 +17,12 @@ import { nextTakeover } from './takeover-marks.ts';
 
 export type ListedSnapshot = NamedBackup & { readonly objects: StoredObject[] };
 
-export type Listing = Pick<History, 'id' | 'folder' | 'clusterId' | 'timeline'> & {
+export type Listing = Pick<RevisionHistory, 'id' | 'folder' | 'clusterId' | 'timeline'> & {
   readonly snapshots: Map<string, ListedSnapshot>;
   readonly indexNames: string[];
   /** The directories that can have segments. */
   directories: readonly SegmentDirectory[];
-  takeover?: History['takeover'];
+  takeover?: RevisionHistory['takeover'];
 };
 
 /** With their manifests, this many snapshots take about 500 MB of memory. */
@@ -35,7 +35,7 @@ const DIRECTORY =
 
 /** @throws StoreError */
 export async function listHistories(
-  store: Pick<BackupStore, 'list' | 'place'>,
+  store: Pick<BackupStoreClient, 'list' | 'place'>,
   prefix: string,
   signal: AbortSignal,
 ): Promise<readonly Listing[]> {

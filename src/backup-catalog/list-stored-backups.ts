@@ -1,10 +1,10 @@
 /** Reads what a store holds. Restores, retention, restore tests, the archive and `kubectl etcd backups` all start here. */
 
-import type { BackupStore, StoredObject } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient, StoredObject } from '../adapters/backup-store/backup-store.ts';
 import type { EtcdId } from '../model/member.ts';
 import { errorCode } from '../runtime/error-text.ts';
 import { historyIdOf, MANIFEST_EXTENSION } from './backup-names.ts';
-import type { History, HistoryIndex, StoredSnapshot } from './backup-revision-history.ts';
+import type { HistoryIndex, RevisionHistory, StoredSnapshot } from './backup-revision-history.ts';
 import { isUsable, newestRevisionOf } from './backup-revision-history.ts';
 import { BackupDamagedError } from './catalog-errors.ts';
 import { readIndex } from './history-index.ts';
@@ -18,7 +18,7 @@ import { segmentPrefixOf } from './segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
 
 export type Catalog = {
-  readonly histories: readonly History[];
+  readonly histories: readonly RevisionHistory[];
   /** Snapshot data without a manifest: an upload in progress, or the remains of an interrupted backup. */
   readonly unfinished: readonly (StoredObject & { readonly clusterId: string })[];
   /** The newest modification time of an object, by the clock of the store. */
@@ -28,7 +28,11 @@ export type Catalog = {
 /** Manifests never change, so a Job that reads the catalog repeatedly can cache them. */
 export type ManifestCache = Map<string, BackupManifest>;
 
-type Reader = { readonly store: BackupStore; readonly cache: ManifestCache; readonly signal: AbortSignal };
+type Reader = {
+  readonly store: BackupStoreClient;
+  readonly cache: ManifestCache;
+  readonly signal: AbortSignal;
+};
 
 const PARALLEL_READS = 8;
 
@@ -39,13 +43,13 @@ const RECENT_SNAPSHOTS = 32;
 
 /** Reads all histories below `prefix`. @throws StoreError */
 export async function readCatalog(
-  store: BackupStore,
+  store: BackupStoreClient,
   prefix: string,
   signal: AbortSignal,
   cache: ManifestCache = new Map(),
 ): Promise<Catalog> {
   const reader = { store, cache, signal };
-  const histories: History[] = [];
+  const histories: RevisionHistory[] = [];
   const unfinished: Catalog['unfinished'][number][] = [];
   const listings = await listHistories(store, prefix, signal);
   const marked = listings.filter(({ takeover }) => takeover !== undefined);
@@ -75,11 +79,11 @@ export async function readCatalog(
  * @throws StoreError
  */
 export async function readEndOfHistory(
-  store: BackupStore,
+  store: BackupStoreClient,
   prefix: string,
   { clusterId, revision }: { readonly clusterId: EtcdId; readonly revision: bigint },
   signal: AbortSignal,
-): Promise<History | undefined> {
+): Promise<RevisionHistory | undefined> {
   const reader = { store, cache: new Map(), signal };
   const listing = (await listHistories(store, prefix, signal))
     .filter(
@@ -121,7 +125,7 @@ export async function readEndOfHistory(
 
 /** Returns the backups that no schedule took, oldest first. @throws StoreError */
 export async function readUnscheduledBackups(
-  store: BackupStore,
+  store: BackupStoreClient,
   prefix: string,
   signal: AbortSignal,
 ): Promise<readonly BackupManifest[]> {
@@ -247,7 +251,7 @@ function historyOf(
   snapshots: readonly StoredSnapshot[],
   index: HistoryIndex | undefined,
   folded: readonly Folded[],
-): History {
+): RevisionHistory {
   const manifests = snapshots.filter(isUsable).map(({ manifest }) => manifest);
   const hasSegments = directories.length > 0;
   const indexed = hasSegments ? (index?.runs ?? []) : [];

@@ -1,5 +1,5 @@
 import { text as textOf } from 'node:stream/consumers';
-import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../adapters/backup-store/backup-store.ts';
 import { BACKUP_EXTENSIONS, directoryOf, locateSnapshot, MANIFEST_EXTENSION } from './backup-names.ts';
 import { BackupDamagedError, BackupTooNewError, NoBackupError } from './catalog-errors.ts';
 import type { BackupManifest } from './manifest.ts';
@@ -7,7 +7,7 @@ import { parseManifest } from './manifest.ts';
 
 /** Reads the manifest called `name`. @throws NoBackupError, BackupDamagedError, BackupTooNewError, StoreError */
 export async function readManifest(
-  store: BackupStore,
+  store: BackupStoreClient,
   name: string,
   signal: AbortSignal,
 ): Promise<BackupManifest> {

@@ -2,10 +2,10 @@
 
 import type { NamedBackup } from './backup-names.ts';
 import {
-  type History,
   isUsable,
   keyIdOf,
   mayDecrypt,
+  type RevisionHistory,
   type UsableSnapshot,
 } from './backup-revision-history.ts';
 import type { Segment } from './segment-names.ts';
@@ -30,7 +30,7 @@ type Gap = {
 };
 
 /** Returns the ranges of a history, ordered by their last revision. */
-export function rangesOf(history: History): readonly Range[] {
+export function rangesOf(history: RevisionHistory): readonly Range[] {
   return [...Map.groupBy(history.snapshots.filter(isUsable), keyIdOf)]
     .flatMap(([keyId, snapshots]) => {
       const segments = history.segments.filter((each) =>
@@ -65,7 +65,7 @@ function rangesOfKey(
 }
 
 /** Returns the gaps of a continuous history, oldest first. */
-export function gapsOf(history: History, ranges: readonly Range[]): readonly Gap[] {
+export function gapsOf(history: RevisionHistory, ranges: readonly Range[]): readonly Gap[] {
   if (!history.isContinuous) {
     return [];
   }
@@ -81,7 +81,7 @@ export function gapsOf(history: History, ranges: readonly Range[]): readonly Gap
 }
 
 /** Returns the intervals whose changes the archive received late. */
-export function outagesOf({ snapshots, segments }: History): readonly Gap[] {
+export function outagesOf({ snapshots, segments }: RevisionHistory): readonly Gap[] {
   const outages: Gap[] = [];
   for (const [index, segment] of segments.entries()) {
     const previous = segments[index - 1];

@@ -2,7 +2,7 @@
  * Lists the segments of a history in bounded memory. A year of steady writes has six million segments, so consecutive
  * segments are folded into runs. Only a reader of the changes needs the names of the objects in a run.
  */
-import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../adapters/backup-store/backup-store.ts';
 import { StoreError } from '../adapters/backup-store/store-error.ts';
 import type { Segment } from './segment-names.ts';
 import { readSegmentName } from './segment-names.ts';
@@ -25,7 +25,7 @@ const RUNS_MAX = 200_000;
 
 /** Yields the segments below `prefix` whose names sort after `after`. */
 export async function* listSegments(
-  store: Pick<BackupStore, 'list'>,
+  store: Pick<BackupStoreClient, 'list'>,
   prefix: string,
   after: string | undefined,
   signal: AbortSignal,
@@ -45,7 +45,7 @@ export function justBefore(name: string): string {
 
 /** Returns the objects of a run. They leave a gap if objects were deleted since the run was listed. */
 export async function expandRun(
-  store: Pick<BackupStore, 'list'>,
+  store: Pick<BackupStoreClient, 'list'>,
   run: Segment,
   signal: AbortSignal,
 ): Promise<readonly Segment[]> {

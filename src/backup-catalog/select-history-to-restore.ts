@@ -1,7 +1,7 @@
 /** Selects the history to restore from. Fails instead of guessing if the request is ambiguous. */
 
 import { lineagesOf, ownLineageOf, supersedes } from './backup-history-lineage.ts';
-import type { History } from './backup-revision-history.ts';
+import type { RevisionHistory } from './backup-revision-history.ts';
 import {
   describeHistory,
   endMsOf,
@@ -35,7 +35,7 @@ export type HistoryRequest = {
 const LISTED_MAX = 8;
 
 /** @throws NoBackupError, PointMissingError, HistoryAmbiguousError */
-export function selectHistory(all: readonly History[], selection: HistoryRequest): History {
+export function selectHistory(all: readonly RevisionHistory[], selection: HistoryRequest): RevisionHistory {
   const { place, target } = selection;
   const histories = candidateHistories(all, selection);
   if (histories.length === 0) {
@@ -76,9 +76,9 @@ export function selectHistory(all: readonly History[], selection: HistoryRequest
 }
 
 function candidateHistories(
-  all: readonly History[],
+  all: readonly RevisionHistory[],
   { place, history, clusterUid }: HistoryRequest,
-): readonly History[] {
+): readonly RevisionHistory[] {
   const stored = all.filter(({ snapshots }) => snapshots.length > 0);
   if (history === undefined) {
     return clusterUid === undefined ? stored : ownLineageOf(stored, { uid: clusterUid });
@@ -90,11 +90,11 @@ function candidateHistories(
   return named;
 }
 
-function hasOnlySafetyBackups({ snapshots, segments }: History): boolean {
+function hasOnlySafetyBackups({ snapshots, segments }: RevisionHistory): boolean {
   return segments.length === 0 && snapshots.every((each) => purposeOf(each) === 'Safety');
 }
 
-function hasStarted(history: History, target: RestoreTarget): boolean {
+function hasStarted(history: RevisionHistory, target: RestoreTarget): boolean {
   return target.kind === 'revision'
     ? history.snapshots.some(({ revision }) => revision <= target.revision)
     : target.kind === 'latest' ||
@@ -102,7 +102,7 @@ function hasStarted(history: History, target: RestoreTarget): boolean {
         history.snapshots.some(({ takenAtMs }) => takenAtMs <= target.timeMs);
 }
 
-function listOf(histories: readonly History[]): string {
+function listOf(histories: readonly RevisionHistory[]): string {
   const newest = histories.toSorted((a, b) => endMsOf(b) - endMsOf(a));
   const more = newest.length > LISTED_MAX ? [`and ${newest.length - LISTED_MAX} older ones`] : [];
   return [...newest.slice(0, LISTED_MAX).map(describeHistory), ...more].join('; ');

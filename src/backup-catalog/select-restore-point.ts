@@ -3,14 +3,14 @@
  * module, and status messages and the plugin repeat the answer in the listing.
  */
 
-import type { RestoreSelection } from '../model/restore-progress-record.ts';
+import type { RecordedSelection } from '../model/restore-progress-record.ts';
 import { lineagesOf } from './backup-history-lineage.ts';
 import {
-  type History,
   isUsable,
   keyIdOf,
   mayDecrypt,
   purposeOf,
+  type RevisionHistory,
   type StoredSnapshot,
   type UsableSnapshot,
 } from './backup-revision-history.ts';
@@ -35,7 +35,7 @@ export type PointRequest = HistoryRequest & {
 };
 
 export type RestorePoint = {
-  readonly history: History;
+  readonly history: RevisionHistory;
   readonly revision: bigint;
   readonly routes: readonly Route[];
   /** A sentence about a newer backup that was passed over. */
@@ -43,11 +43,11 @@ export type RestorePoint = {
 };
 
 /** Finds the revision that a continuous history had at a time, which takes reading a segment. */
-type RevisionFinder = (history: History, timeMs: number) => Promise<bigint>;
+type RevisionFinder = (history: RevisionHistory, timeMs: number) => Promise<bigint>;
 
 /** @throws NoBackupError, HistoryAmbiguousError, PointMissingError, BackupKeyError, or the error of `revisionAt` */
 export async function selectRestorePoint(
-  histories: readonly History[],
+  histories: readonly RevisionHistory[],
   request: PointRequest,
   revisionAt: RevisionFinder,
 ): Promise<RestorePoint> {
@@ -65,7 +65,7 @@ export async function selectRestorePoint(
 
 /** Selects the point of a request that names no revision or time. Throws like `selectRestorePoint`. */
 export function selectLatest(
-  histories: readonly History[],
+  histories: readonly RevisionHistory[],
   request: Omit<PointRequest, 'target'>,
 ): RestorePoint & { readonly point: Point } {
   const { archived, place } = request;
@@ -88,8 +88,8 @@ export function selectLatest(
 
 /** Returns the point that an earlier attempt of the same restore selected. Throws like `selectRestorePoint`. */
 export function findPinnedPoint(
-  histories: readonly History[],
-  pinned: RestoreSelection,
+  histories: readonly RevisionHistory[],
+  pinned: RecordedSelection,
   { place, keyIds }: Pick<PointRequest, 'place' | 'keyIds'>,
 ): RestorePoint {
   const history = histories.find(
@@ -109,8 +109,8 @@ export function findPinnedPoint(
 
 /** Returns the highest revision that was stored up to `untilMs`, apart from the backups that are never a default. */
 function newestPointOf(
-  histories: readonly History[],
-  history: History,
+  histories: readonly RevisionHistory[],
+  history: RevisionHistory,
   request: Omit<PointRequest, 'target'>,
   untilMs: number,
 ): RestorePoint & { readonly point: Point } {
@@ -154,7 +154,7 @@ function newestPointOf(
 }
 
 /** Names and statuses show whole seconds, so a time in the second of a snapshot can mean either side of it. */
-function rejectTimeOfNextSnapshot({ snapshots }: History, before: Point, timeMs: number): void {
+function rejectTimeOfNextSnapshot({ snapshots }: RevisionHistory, before: Point, timeMs: number): void {
   const next = snapshots.find(
     ({ takenAtMs, revision }) =>
       revision > before.revision && takenAtMs > timeMs && takenAtMs - (takenAtMs % 1_000) <= timeMs,
@@ -170,7 +170,11 @@ function rejectTimeOfNextSnapshot({ snapshots }: History, before: Point, timeMs:
  * Layouts 1 and 2 do not mark safety backups. There, a safety backup is recognized as the last backup of a history that
  * a restore in place has ended.
  */
-function isSafetyBackup(histories: readonly History[], history: History, snapshot: StoredSnapshot): boolean {
+function isSafetyBackup(
+  histories: readonly RevisionHistory[],
+  history: RevisionHistory,
+  snapshot: StoredSnapshot,
+): boolean {
   const purpose = purposeOf(snapshot);
   if (purpose !== undefined || snapshot.schedule !== undefined || snapshot !== history.snapshots.at(-1)) {
     return purpose === 'Safety';
@@ -189,7 +193,7 @@ const ROUTES_MAX = 5;
  * that contains more revisions than its name states.
  * @throws BackupKeyError, PointMissingError, or the error that makes the nearest snapshot unusable
  */
-function routesTo(history: History, revision: bigint, keyIds: readonly string[]): readonly Route[] {
+function routesTo(history: RevisionHistory, revision: bigint, keyIds: readonly string[]): readonly Route[] {
   const earlier = history.snapshots.filter((each) => each.revision <= revision);
   const isOffered = rangesOf(history).some(
     ({ first, last }) => first.revision <= revision && revision <= last.revision,
@@ -211,7 +215,7 @@ function routesTo(history: History, revision: bigint, keyIds: readonly string[])
 }
 
 function unreachableError(
-  history: History,
+  history: RevisionHistory,
   nearest: StoredSnapshot | undefined,
   revision: bigint,
   keyIds: readonly string[],

@@ -2,7 +2,7 @@
 
 import type { StoredHistory, StoredPoint } from '../api/types/backup-catalog.ts';
 import { lineagesOf } from './backup-history-lineage.ts';
-import type { History } from './backup-revision-history.ts';
+import type { RevisionHistory } from './backup-revision-history.ts';
 import { endMsOf, isUsable, keyIdOf } from './backup-revision-history.ts';
 import type { Point } from './restorable-ranges.ts';
 import { gapsOf, rangesOf } from './restorable-ranges.ts';
@@ -13,8 +13,8 @@ import { selectLatest } from './select-restore-point.ts';
 type Viewer = Partial<Pick<PointRequest, 'keyIds' | 'schedule'>>;
 
 /** Returns the histories, newest first, each with at most `entriesMax` ranges and gaps. */
-export function summaryOf(
-  histories: readonly History[],
+export function summarizeStoredBackups(
+  histories: readonly RevisionHistory[],
   entriesMax = Infinity,
   viewer: Viewer = {},
 ): readonly StoredHistory[] {
@@ -31,9 +31,9 @@ export function summaryOf(
 
 /** Asks the selection what a restore of the latest state gives, with and without the ID of a history. */
 function selectorOf(
-  histories: readonly History[],
+  histories: readonly RevisionHistory[],
   viewer: Viewer,
-): (history: History) => Pick<StoredHistory, 'latest' | 'isDefault'> {
+): (history: RevisionHistory) => Pick<StoredHistory, 'latest' | 'isDefault'> {
   const keyIds = viewer.keyIds ?? [
     ...new Set(
       histories.flatMap(({ snapshots }) => snapshots.filter(isUsable).flatMap((each) => keyIdOf(each) ?? [])),
@@ -58,7 +58,7 @@ function selectorOf(
   };
 }
 
-function summarize(history: History, entriesMax: number): StoredHistory {
+function summarize(history: RevisionHistory, entriesMax: number): StoredHistory {
   const { id, folder, clusterId, clusterUids, parent, snapshots, takeover } = history;
   const ranges = rangesOf(history);
   const gaps = gapsOf(history, ranges);

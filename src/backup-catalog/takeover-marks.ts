@@ -3,7 +3,7 @@
  * no text from the store reaches a status. A revocation cancels all marks up to its time.
  */
 
-import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../adapters/backup-store/backup-store.ts';
 import type { Takeover } from '../api/types/backup-catalog.ts';
 import { streamOf } from '../runtime/byte-stream.ts';
 import { ignoring } from './catalog-errors.ts';
@@ -31,7 +31,7 @@ export function nextTakeover(
 
 /** @throws StoreError */
 export async function findTakeover(
-  store: BackupStore,
+  store: BackupStoreClient,
   folder: string,
   clusterId: string,
   signal: AbortSignal,
@@ -45,7 +45,7 @@ export async function findTakeover(
 
 /** Writes a mark, or its revocation. `author` tells a person who reads the object where it came from. @throws StoreError */
 export async function writeTakeover(
-  store: BackupStore,
+  store: BackupStoreClient,
   folder: string,
   { clusterID, time, revision }: Omit<Takeover, 'revision'> & { readonly revision: number | 'revoked' },
   author: string,

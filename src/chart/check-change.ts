@@ -1,11 +1,11 @@
 /** Decides whether an install, an upgrade or a rollback is safe, before Helm changes anything. Pure. */
 
 import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
-import { timeSpanMs } from '../api/parse-duration.ts';
+import { parseDurationMs } from '../api/parse-duration.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayVote, membershipOf } from '../cluster/members/last-known-member-list.ts';
-import { planReturn, planShrink } from '../cluster/scale-down.ts';
-import { versionStep } from '../model/allowed-version-changes.ts';
+import { planReturn, planScaleDown } from '../cluster/scale-down.ts';
+import { checkVersionChange } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
 import { isSupported, parseEtcdVersion } from '../model/etcd-version.ts';
 import { quorumOf } from '../model/member.ts';
@@ -18,7 +18,7 @@ import type { ReleaseFacts } from './observe-release.ts';
 import { joinedSizeOf, oldestVersionRun } from './recorded-state.ts';
 import { checkRestoreName } from './restore-requests.ts';
 
-export type Objection =
+export type ChangeObjection =
   | { readonly kind: 'refuse'; readonly message: string }
   /** The objection can go away when members become ready. If it stays, the change is refused. */
   | { readonly kind: 'wait'; readonly message: string }
@@ -29,7 +29,7 @@ export type Objection =
 
 export const TO_SKIP_CHECKS = 'To accept the risk, set skipHealthChecks=true.';
 
-export function checkChange(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+export function checkChange(config: ChartConfig, release: ReleaseFacts): ChangeObjection | undefined {
   // Helm rolls back to the current revision after a refused upgrade, and Argo CD applies it at every sync.
   if (release.annotation?.setupJob === config.setupJob && release.statefulSet?.replicas === config.size) {
     return undefined;
@@ -75,7 +75,7 @@ function checkValues({ version, options, connectionKeys, backup }: ChartConfig):
   if (duplicate !== undefined) {
     return `connectionSecret.keys gives two entries the key name "${duplicate}".`;
   }
-  return backup?.maxAge !== undefined && !(timeSpanMs(backup.maxAge) > 0)
+  return backup?.maxAge !== undefined && !(parseDurationMs(backup.maxAge) > 0)
     ? 'backup.maxAge must be longer than zero.'
     : undefined;
 }
@@ -100,7 +100,7 @@ export function isUnformed({ record, pods, restores }: ReleaseFacts): boolean {
 function checkVersion({ version }: ChartConfig, release: ReleaseFacts): string | undefined {
   const oldest = oldestVersionRun(release);
   const desired = parseEtcdVersion(version);
-  const step = oldest && desired && versionStep(oldest, desired);
+  const step = oldest && desired && checkVersionChange(oldest, desired);
   return step?.kind === 'blocked' ? step.message.replaceAll('spec.version', 'the version') : undefined;
 }
 
@@ -127,7 +127,7 @@ function votersNeededAt(
     : undefined;
 }
 
-function awaitDeparture(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+function awaitDeparture(config: ChartConfig, release: ReleaseFacts): ChangeObjection | undefined {
   const needed = votersNeededAt(config, release);
   const current = release.statefulSet?.replicas ?? 0;
   if (needed === undefined) {
@@ -143,7 +143,7 @@ function awaitDeparture(config: ChartConfig, release: ReleaseFacts): Objection |
     : undefined;
 }
 
-function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+function checkScaleDown(config: ChartConfig, release: ReleaseFacts): ChangeObjection | undefined {
   const { size, skipsHealthChecks } = config;
   const current = release.statefulSet?.replicas ?? 0;
   // Pods that never became voters can go at any time, so a scale-up that is stuck can always be reverted.
@@ -155,7 +155,7 @@ function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection |
     const message = `The restore ${active?.name} can still return to the earlier data, which needs its members. Scale down after the restore has ended. ${TO_SKIP_CHECKS}`;
     return { kind: 'wait', message };
   }
-  const { replicas, blocked } = planShrink(release, current, size);
+  const { replicas, blocked } = planScaleDown(release, current, size);
   if (blocked !== undefined && replicas === current) {
     const isInSteps = blocked.reason === 'ScalingInSteps';
     return skipsHealthChecks && !isInSteps
@@ -174,7 +174,7 @@ function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection |
 function checkDisabling(
   { security, skipsHealthChecks }: ChartConfig,
   { annotation, restores: { active } }: ReleaseFacts,
-): Objection | undefined {
+): ChangeObjection | undefined {
   const message = `Authentication cannot be disabled until the restore ${active?.name} has ended. ${TO_SKIP_CHECKS}`;
   const isDisabling = security === 'none' && annotation?.security === 'password';
   return isDisabling && active?.cutover !== undefined && !skipsHealthChecks
@@ -182,7 +182,7 @@ function checkDisabling(
     : undefined;
 }
 
-function checkRestart(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+function checkRestart(config: ChartConfig, release: ReleaseFacts): ChangeObjection | undefined {
   const { name, size, skipsHealthChecks } = config;
   const { statefulSet, pods } = release;
   const replicas = Math.min(size, statefulSet?.replicas ?? 0);

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { PeerHttp } from '../adapters/etcd/peer-http.ts';
 import { parseEtcdVersion } from '../model/etcd-version.ts';
 import { etcdProbesOf } from '../resources/etcd-probes.ts';
-import type { Objection } from './check-change.ts';
+import type { ChangeObjection } from './check-change.ts';
 import type { ChartContext } from './job-context.ts';
 
 /** The peer URL of a temporary etcd that runs from the members' image in the Pod of the hook. */
@@ -14,7 +14,7 @@ export async function checkEtcdImage(
   { config, environment }: Pick<ChartContext, 'config' | 'environment'>,
   peers: Pick<PeerHttp, 'contact'>,
   signal: AbortSignal,
-): Promise<Objection | undefined> {
+): Promise<ChangeObjection | undefined> {
   const url = environment[TRIAL_VARIABLE];
   if (url === undefined) {
     return undefined;

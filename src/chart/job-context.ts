@@ -7,7 +7,7 @@ import type { KubeObject, LiveObject, Secret } from '../adapters/kube/kubernetes
 import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { pairOf } from '../cluster/tls-secrets.ts';
-import { type Environment, openJobApi } from '../jobs/job-runtime/status-writer.ts';
+import { type JobEnvironment, openJobApi } from '../jobs/job-runtime/status-writer.ts';
 import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import { pause } from '../runtime/abort-signals.ts';
@@ -26,7 +26,7 @@ export const FIELD_MANAGER = 'quorate-chart';
 
 export type ChartContext = {
   readonly config: ChartConfig;
-  readonly environment: Environment;
+  readonly environment: JobEnvironment;
   readonly api: Pick<ObjectWriter, 'apply' | 'remove'> & Pick<ObjectReader, 'list'> & RecordClient;
   /** The client for the agents and the peer ports. */
   readonly http: HttpClient;
@@ -37,7 +37,10 @@ export type ChartContext = {
   readonly logger: Logger;
 };
 
-export function openChartContext(environment: Environment, logger: Logger): ChartContext & AsyncDisposable {
+export function openChartContext(
+  environment: JobEnvironment,
+  logger: Logger,
+): ChartContext & AsyncDisposable {
   const config = parseChartConfig(environment[CHART_CONFIG_VARIABLE]);
   const connection = openJobApi(environment);
   const api = connection.apiOf(FIELD_MANAGER);
@@ -84,9 +87,9 @@ export function mustSucceed(what: string, outcome: Outcome<unknown>): void {
 }
 
 /** `why` is what the step waits for. Without it, the step has made progress and is repeated immediately. */
-export type Progress = { readonly kind: 'done' } | { readonly kind: 'again'; readonly why?: string };
+export type JobStepResult = { readonly kind: 'done' } | { readonly kind: 'again'; readonly why?: string };
 
-export type Step = (signal: AbortSignal) => Promise<Progress>;
+export type JobStep = (signal: AbortSignal) => Promise<JobStepResult>;
 
 const POLL_MS = 1_000;
 /** After a minute, a wait is probably for the user. */
@@ -94,7 +97,7 @@ const SLOW_POLL_MS = 5_000;
 const SLOW_AFTER_MS = 60_000;
 
 /** Repeats `step` until it is done, and logs each new reason for waiting. The Job's deadline limits the total time. */
-export async function repeatUntilDone(logger: Logger, step: Step, signal: AbortSignal): Promise<void> {
+export async function repeatUntilDone(logger: Logger, step: JobStep, signal: AbortSignal): Promise<void> {
   let last = { why: '', sinceMs: 0 };
   for (let progress = await step(signal); progress.kind !== 'done'; progress = await step(signal)) {
     const { why } = progress;

@@ -1,7 +1,7 @@
 /** Decides what a missing formation record must say, from what the agents have found on their volumes. Pure. */
 
 import { compareVolumes } from '../cluster/adoption/compare-adopted-volumes.ts';
-import { surveyOf } from '../cluster/adoption/survey-volumes.ts';
+import { surveyVolumes } from '../cluster/adoption/survey-volumes.ts';
 import { freshStatus } from '../cluster/members/member-health.ts';
 import type { FormationRecord } from '../model/cluster-formation-record.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
@@ -60,7 +60,7 @@ export function planFirstRecord(observed: ObservedCluster, clusterUid: string): 
 
 /** Compares the volumes of an unmanaged etcd. Volumes with a marker start without the record, so they cannot be held. */
 function whyNotAdopt(observed: ObservedCluster): string | undefined {
-  const { found, unreported } = surveyOf(observed);
+  const { found, unreported } = surveyVolumes(observed);
   if (unreported.length > 0) {
     return `Waiting for ${unreported.join(', ')} to report the volume contents, because any volume may have the newest writes. If replicaCount excludes such a Pod, increase replicaCount, or delete its PVC.`;
   }

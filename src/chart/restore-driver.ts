@@ -6,22 +6,22 @@ import { POD } from '../adapters/kube/resource-type.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import { valueAt } from '../api/validation/value-at-field-path.ts';
 import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
-import { clusterFactsOf } from '../cluster/cluster-state-for-restore.ts';
+import { clusterStateForRestore } from '../cluster/cluster-state-for-restore.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
 import { isPermanent, problemOf } from '../jobs/job-runtime/job-errors.ts';
 import { prepareCopy, serveCopy } from '../jobs/restore/prepare-data-to-serve.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
 import type { ConfigMapData } from '../model/formation-config-map.ts';
-import { admit } from '../model/restore/accept-or-reject-request.ts';
+import { acceptOrRejectRequest } from '../model/restore/accept-or-reject-request.ts';
 import { applyStateChange, readStoredState } from '../model/restore/config-map-state.ts';
 import { howToStop, membersToStop } from '../model/restore/members-to-stop.ts';
 import { planRestores } from '../model/restore/restore-state-machine.ts';
 import type { JobFacts, RestoreFacts } from '../model/restore/state-machine-types.ts';
-import type { RestoreSelection, Transaction } from '../model/restore-progress-record.ts';
+import type { RecordedSelection, Transaction } from '../model/restore-progress-record.ts';
 import type { ObservedCluster, ObservedRecord } from '../resources/read/observed-cluster.ts';
 import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
 import {
-  type RestoreTarget,
+  type RestoreJobTarget,
   restoreInputsOf,
   survivorPickOf,
 } from '../resources/restore/restore-job-inputs.ts';
@@ -29,7 +29,7 @@ import { pause, signalWithTimeout } from '../runtime/abort-signals.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { type ChartConfig, ChartError, chartNamesOf, tlsModeOf } from './config.ts';
-import type { ChartContext, Progress } from './job-context.ts';
+import type { ChartContext, JobStepResult } from './job-context.ts';
 import { AgentReports, type ObservedRelease, writeRecordData } from './observe-release.ts';
 import { NO_RESTORES, type RestoreValues, requestOf } from './restore-requests.ts';
 import { storeFieldsOf } from './take-backup.ts';
@@ -64,7 +64,11 @@ export class RestoreDriver {
    * Takes one step. `initial` is the content of the formation ConfigMap, with the record to create if there is none.
    * @throws ChartError if the requested restore has failed
    */
-  async advance(observed: ObservedRelease, initial: ConfigMapData, signal: AbortSignal): Promise<Progress> {
+  async advance(
+    observed: ObservedRelease,
+    initial: ConfigMapData,
+    signal: AbortSignal,
+  ): Promise<JobStepResult> {
     const version = observed.liveRecord?.metadata.resourceVersion;
     const data =
       this.#unstored !== undefined && this.#unstored.version === version ? this.#unstored.data : initial;
@@ -125,7 +129,7 @@ export class RestoreDriver {
         restore === null ? [] : [requestOf(restore, observed.record.kind === 'absent', this.#createdAtMs)],
       // The leader's agent sets up authentication after the restore.
       cluster: {
-        ...clusterFactsOf(observed),
+        ...clusterStateForRestore(observed),
         incomplete: gaps.length === 0 ? undefined : formatHealthGaps(gaps),
       },
       job: this.#effects.server.facts,
@@ -152,7 +156,7 @@ export class RestoreDriver {
 }
 
 /** Returns the state of the request while no restore is running. */
-function resultOf(facts: RestoreFacts): Progress {
+function resultOf(facts: RestoreFacts): JobStepResult {
   const [request] = facts.requests;
   const { restores, formation, source } = facts.stored;
   // The state machine keeps such a cluster from ever forming, so that it cannot start empty.
@@ -167,7 +171,7 @@ function resultOf(facts: RestoreFacts): Progress {
   if (request === undefined || restores === undefined) {
     return { kind: 'done' };
   }
-  const admission = admit(request, restores, facts);
+  const admission = acceptOrRejectRequest(request, restores, facts);
   if (admission.kind === 'pending') {
     return { kind: 'again', why: admission.progress.message };
   }
@@ -238,7 +242,7 @@ export class RestoreDataServer {
   async #serve(job: RestoreJobConfig, signal: AbortSignal): Promise<void> {
     const identity = job.isSecure ? await this.#context.loadIdentity(signal) : undefined;
     // Each attempt produces a different cluster ID, so the ID shows which copy the seed downloaded.
-    const onSelected = async (selection: RestoreSelection): Promise<void> => {
+    const onSelected = async (selection: RecordedSelection): Promise<void> => {
       this.#facts = { ...DOWNLOADING, selection };
     };
     const prepared = await prepareCopy(job, randomUUID(), identity, onSelected, signal);
@@ -269,7 +273,7 @@ function jobConfigOf(
 ): RestoreJobConfig {
   const { name, namespace, backup, security, volumeSize } = config;
   const quotaBytes = Number(valueAt(config.options, 'quotaBackendBytes') ?? QUOTA_BYTES_DEFAULT);
-  const target: RestoreTarget = {
+  const target: RestoreJobTarget = {
     ...config,
     names: chartNamesOf(name),
     tls: tlsModeOf(security),

@@ -1,7 +1,7 @@
 /** The entry point of the CronJob that defragments a release. No Pod is replaced, so the Job needs no RBAC permissions. */
 
 import { runDefrag } from '../jobs/defrag/run-defrag.ts';
-import type { Environment } from '../jobs/job-runtime/status-writer.ts';
+import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
 import {
   DEFRAG_CONFIG_VARIABLE,
@@ -13,7 +13,7 @@ import { CHART_CONFIG_VARIABLE, parseChartConfig } from './config.ts';
 import { chartMembersOf } from './take-backup.ts';
 
 export async function runChartDefrag(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {

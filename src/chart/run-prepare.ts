@@ -7,16 +7,16 @@ import { createPeerHttp } from '../adapters/etcd/peer-http.ts';
 import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { Job, LiveObject, StatefulSet, StatefulSetSpec } from '../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../adapters/kube/list-all-pages.ts';
-import type { Environment } from '../jobs/job-runtime/status-writer.ts';
+import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
 import { applyStateChange } from '../model/restore/config-map-state.ts';
 import { JOB, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { Logger } from '../runtime/logger.ts';
 import {
+  type ChangeObjection,
   checkChange,
   describeDataLoss,
   isUnformed,
-  type Objection,
   TO_SKIP_CHECKS,
   wasDeletedOnRequest,
 } from './check-change.ts';
@@ -25,15 +25,15 @@ import { ChartError } from './config.ts';
 import {
   type ChartContext,
   FIELD_MANAGER,
+  type JobStep,
   openChartContext,
   orphanPods,
   repeatUntilDone,
-  type Step,
 } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { cancelUnstarted, withdrawRestores } from './restore-requests.ts';
-import { INHERITED_FIELDS, switchFromOldChart } from './switch-from-bitnami.ts';
+import { INHERITED_FIELDS, switchFromBitnami } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
 import { findSigningKeyProblem, writeSecrets } from './write-secrets.ts';
 
@@ -49,7 +49,7 @@ const PAUSED = 'OnDelete';
 const ROLLBACK_VARIABLE = 'QUORATE_ROLLBACK_TO';
 
 export async function runPrepare(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -58,7 +58,7 @@ export async function runPrepare(
   logger.info('The change is accepted.');
 }
 
-export function createPrepareStep(context: ChartContext): Step {
+export function createPrepareStep(context: ChartContext): JobStep {
   const { logger } = context;
   const agents = new AgentReports(context);
   let sinceMs = context.nowMs();
@@ -103,7 +103,7 @@ function isRollback({ config, environment }: ChartContext, { annotation }: Obser
 
 /** Returns undefined if the change proceeds despite the objection. @throws ChartError if it is refused */
 function reasonToWait(
-  { kind, message }: Objection,
+  { kind, message }: ChangeObjection,
   isReverting: boolean,
   waitedMs: number,
 ): string | undefined {
@@ -176,14 +176,14 @@ async function findObjection(
   context: ChartContext,
   observed: ObservedRelease,
   signal: AbortSignal,
-): Promise<Objection | undefined> {
+): Promise<ChangeObjection | undefined> {
   const { config } = context;
   const { liveSet, statefulSet, annotation } = observed;
   if (statefulSet?.deleting) {
     return { kind: 'wait', message: `The StatefulSet ${config.name} is still being deleted.` };
   }
   if (liveSet !== undefined && annotation === undefined) {
-    return switchFromOldChart(context, observed, liveSet, signal);
+    return switchFromBitnami(context, observed, liveSet, signal);
   }
   const isReverting = isRollback(context, observed);
   const mayChangeClaims = isReverting || annotation?.claimDigest === INHERITED_FIELDS;
@@ -205,7 +205,7 @@ async function findObjection(
 function changeToMakeFirst(
   context: ChartContext,
   observed: ObservedRelease,
-  objection: Objection | undefined,
+  objection: ChangeObjection | undefined,
 ): { readonly message: string; readonly fields: Partial<StatefulSetSpec> } | undefined {
   if (objection?.kind !== 'refuse' && isRolloutToPause(context, observed)) {
     return {

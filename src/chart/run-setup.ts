@@ -16,7 +16,7 @@ import { syncAuth } from '../cluster/auth/sync-auth.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
 import { isMember, leaderIdOf } from '../cluster/members/member-health.ts';
-import type { Environment } from '../jobs/job-runtime/status-writer.ts';
+import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
 import { portsOf, readChartAnnotation } from '../resources/chart-annotation.ts';
 import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
@@ -35,12 +35,12 @@ import { checkCompatibility } from './check-change.ts';
 import { ChartError, chartNamesOf } from './config.ts';
 import {
   type ChartContext,
+  type JobStep,
+  type JobStepResult,
   mustSucceed,
   openChartContext,
-  type Progress,
   readObject,
   repeatUntilDone,
-  type Step,
 } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { planFirstRecord } from './plan-first-record.ts';
@@ -63,7 +63,11 @@ type SetupDeps = ChartContext & {
   readonly openAuthApi: OpenAuthApi;
 };
 
-export async function runSetup(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
+export async function runSetup(
+  environment: JobEnvironment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
   await using context = openChartContext(environment, logger);
   using server = new RestoreDataServer(context);
   const step = createSetupStep(context, {
@@ -80,7 +84,7 @@ export async function runSetup(environment: Environment, logger: Logger, signal:
   await repeatUntilDone(logger, step, signal);
 }
 
-export function createSetupStep(unguarded: ChartContext, effects: SetupEffects): Step {
+export function createSetupStep(unguarded: ChartContext, effects: SetupEffects): JobStep {
   const context = { ...unguarded, api: writingOnlyWhileCurrent(unguarded) };
   const { config, logger } = context;
   const deps = {
@@ -91,7 +95,7 @@ export function createSetupStep(unguarded: ChartContext, effects: SetupEffects):
   };
   let waitsUntilMs = context.nowMs() + BECOME_CURRENT_MS_MAX;
   let missing: string | undefined = 'The Secrets have not been written yet.';
-  const step: Step = async (signal) => {
+  const step: JobStep = async (signal) => {
     const observed = await deps.agents.addTo(await observeRelease(deps, 'if-needed', signal), signal);
     if (observed.annotation?.setupJob !== config.setupJob) {
       if (observed.nowMs < waitsUntilMs) {
@@ -143,7 +147,7 @@ async function advance(
   observed: ObservedRelease,
   missing: string | undefined,
   signal: AbortSignal,
-): Promise<Progress> {
+): Promise<JobStepResult> {
   const { config } = deps;
   const incompatible = checkCompatibility(config, observed);
   if (incompatible !== undefined && observed.restores.active === undefined) {
@@ -169,7 +173,7 @@ async function advance(
   // A failed restore that stays in the values must not end the Job while the cluster still needs it.
   const restored = await deps.restores
     .advance(observed, observed.data, signal)
-    .catch((error: unknown): Progress => {
+    .catch((error: unknown): JobStepResult => {
       if (why === undefined || !(error instanceof ChartError)) {
         throw error;
       }
@@ -188,7 +192,7 @@ async function advance(
   );
 }
 
-function finishUnless({ config, logger }: ChartContext, why: string | undefined): Progress {
+function finishUnless({ config, logger }: ChartContext, why: string | undefined): JobStepResult {
   if (why !== undefined) {
     return { kind: 'again', why };
   }
@@ -201,7 +205,7 @@ async function createRecord(
   observed: ObservedRelease,
   obstacle: string | undefined,
   signal: AbortSignal,
-): Promise<Progress> {
+): Promise<JobStepResult> {
   if (obstacle !== undefined || deps.config.size === 0) {
     return finishUnless(deps, obstacle);
   }

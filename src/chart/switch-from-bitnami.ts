@@ -22,7 +22,7 @@ import { portsOf } from '../resources/chart-annotation.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
-import { checkChange, type Objection } from './check-change.ts';
+import { type ChangeObjection, checkChange } from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
 import { checkOldAuthentication, checkOldStatefulSet, checkOldVersions } from './check-old-release.ts';
 import type { ChartConfig } from './config.ts';
@@ -45,12 +45,12 @@ type OldCluster = {
 };
 
 /** Changes nothing until all checks have passed. Returns undefined if Helm can now update the old StatefulSet. */
-export async function switchFromOldChart(
+export async function switchFromBitnami(
   context: ChartContext,
   observed: ObservedRelease,
   liveSet: LiveObject<StatefulSet>,
   signal: AbortSignal,
-): Promise<Objection | undefined> {
+): Promise<ChangeObjection | undefined> {
   const { config } = context;
   const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
   if (unfit !== undefined) {
@@ -82,7 +82,7 @@ export async function switchFromOldChart(
   return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
 }
 
-function refusalOf(message: string | undefined): Objection | undefined {
+function refusalOf(message: string | undefined): ChangeObjection | undefined {
   return message === undefined ? undefined : { kind: 'refuse', message };
 }
 
@@ -92,7 +92,7 @@ async function checkPassword(
   set: LiveObject<StatefulSet>,
   { pods }: OldCluster,
   signal: AbortSignal,
-): Promise<Objection | undefined> {
+): Promise<ChangeObjection | undefined> {
   const { config } = context;
   const { client } = portsOf(config);
   const { password = randomUUID() } = await readDesiredPassword(context, signal);
@@ -115,7 +115,7 @@ export async function surveyOldCluster(
   { pods }: Pick<ObservedCluster, 'pods'>,
   peers: PeerHttp,
   signal: AbortSignal,
-): Promise<OldCluster | Objection> {
+): Promise<OldCluster | ChangeObjection> {
   const { peer } = portsOf(config);
   const peerUrls = ordinalsOf(config.size).map(
     (ordinal) => `http://${memberHostIn(config, podNameOf(config.name, ordinal))}:${peer}`,

@@ -1,10 +1,10 @@
 /** Backs up a release. The backups have the same format and location as those of an EtcdBackup. */
 
-import { timeSpanMs } from '../api/parse-duration.ts';
+import { parseDurationMs } from '../api/parse-duration.ts';
 import type { BackupStore } from '../api/types/backup-store.ts';
 import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
-import type { Environment } from '../jobs/job-runtime/status-writer.ts';
+import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
 import { parentOf } from '../model/restore-progress-record.ts';
 import { membersOf } from '../resources/backup/backup-job.ts';
 import type { BackupJobConfig } from '../resources/backup/backup-job-config.ts';
@@ -71,7 +71,7 @@ export function chartMembersOf(config: ChartConfig): BackupJobConfig['members'] 
 
 /** The entry point of the CronJob. */
 export async function runChartBackup(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -102,7 +102,10 @@ export async function takeChartBackup(
   const { clusterUid: uid, generation, clusterId: id } = record;
   const parent = parentOf(restores, id);
   const { maxBackups, maxAge, compression } = backup;
-  const retention = { ...(maxBackups && { maxBackups }), ...(maxAge && { maxAgeMs: timeSpanMs(maxAge) }) };
+  const retention = {
+    ...(maxBackups && { maxBackups }),
+    ...(maxAge && { maxAgeMs: parseDurationMs(maxAge) }),
+  };
   const job: BackupJobConfig = {
     ...storeFieldsOf(backup),
     compression,

@@ -18,7 +18,7 @@ import { findCondition } from './status-conditions.ts';
 /** The members of a migration's source are not observed, so a restart looks like a lost quorum at first. */
 const SOURCE_DOWN_MS = 60_000;
 
-export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
+export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts {
   const { cluster, pods, statefulSet } = observed;
   const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
   const migration = migrationOfCluster(observed);

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import type { LeafRequest } from '../adapters/pki/certificate-types.ts';
-import { timeSpanMs } from '../api/parse-duration.ts';
+import { parseDurationMs } from '../api/parse-duration.ts';
 import type { SecuritySpec, TlsSpec } from '../api/types/security-spec.ts';
 import { ROOT } from '../model/etcd-auth.ts';
 import { serviceHostOf } from '../model/member-names-and-urls.ts';
@@ -108,7 +108,7 @@ export function certificateUsersOf({ auth }: SecuritySpec): readonly Certificate
 
 /** Returns how long a certificate is used, in milliseconds. Undefined means two thirds of its lifetime. */
 export function rotationPeriodOf({ rotationPeriod }: Pick<TlsSpec, 'rotationPeriod'>): number | undefined {
-  return rotationPeriod === undefined ? undefined : timeSpanMs(rotationPeriod);
+  return rotationPeriod === undefined ? undefined : parseDurationMs(rotationPeriod);
 }
 
 function serviceNamesOf(service: string, namespace: string, clusterDomain: string): readonly string[] {

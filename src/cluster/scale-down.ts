@@ -67,7 +67,7 @@ export function planReturn(observed: ObservedCluster, replicas: number): SizePla
  * step is unhealthy, all departing members leave at once, provided that a quorum exists so that their preStop hooks can
  * remove them.
  */
-export function planShrink(observed: ObservedCluster, current: number, desired: number): SizePlan {
+export function planScaleDown(observed: ObservedCluster, current: number, desired: number): SizePlan {
   const next = stepTo(observed, current, desired);
   const unsafe = whyNotShrink(observed, desired);
   const unsafeStep = next === desired || next === current ? unsafe : whyNotShrink(observed, next);

@@ -1,7 +1,7 @@
 import type { Reason } from './agent-decision-reasons.ts';
 import type { FormationRecord } from './cluster-formation-record.ts';
 import type { EtcdId } from './member.ts';
-import type { RestoreSource } from './restored-data-location.ts';
+import type { RestoredDataLocation } from './restored-data-location.ts';
 import type { Marker } from './volume-identity-marker.ts';
 
 /**
@@ -60,7 +60,7 @@ export type Decision = DecisionBase &
     /** Marks the removal of the only other voter as committed in the WAL. */
     | { readonly kind: 'commit-removal'; readonly memberId: EtcdId }
     /** Downloads the restored data to the empty volume of the seed. */
-    | { readonly kind: 'take-restored-data'; readonly source: RestoreSource }
+    | { readonly kind: 'take-restored-data'; readonly source: RestoredDataLocation }
     /** Stops etcd without deleting the Pod, so that it waits at the gate again. */
     | { readonly kind: 'stop-etcd' }
     // Changes of the formation record, by compare-and-swap

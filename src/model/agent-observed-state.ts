@@ -100,7 +100,7 @@ export type HashCheck = {
 };
 
 /** The state that the agent keeps from one view to the next. `updateHistory` computes it. */
-export type History = {
+export type DecisionHistory = {
   readonly stage: Stage;
   /** When `stage` was entered, in milliseconds of the view's clock. */
   readonly stageSinceMs: number;
@@ -216,7 +216,7 @@ export type MemberView = {
    * empty.
    */
   readonly voterStatuses: ReadonlyMap<EtcdId, VoterStatus>;
-  readonly history: History;
+  readonly history: DecisionHistory;
 };
 
 /** Returns whether the local etcd is the leader. */

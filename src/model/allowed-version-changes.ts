@@ -17,7 +17,7 @@ const LEAST_PATCH_BEFORE_NEXT_MINOR: ReadonlyMap<number, number> = new Map([
 ]);
 
 /** Checks the change from the oldest version that any member runs to the desired version. */
-export function versionStep(running: EtcdVersion, desired: EtcdVersion): VersionStep {
+export function checkVersionChange(running: EtcdVersion, desired: EtcdVersion): VersionStep {
   if (running.minor === desired.minor) {
     return running.patch === desired.patch ? { kind: 'none' } : { kind: 'allowed' };
   }

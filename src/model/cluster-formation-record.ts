@@ -23,7 +23,7 @@ import type { EtcdId } from './member.ts';
 import type { MigrationRecord } from './migration/migration-record.ts';
 import type { FenceRecord } from './recovery-fencing-record.ts';
 import type { RollbackRecord } from './restore-rollback-record.ts';
-import type { RestoreSource } from './restored-data-location.ts';
+import type { RestoredDataLocation } from './restored-data-location.ts';
 import { newerFormat, withUnknownFields } from './stored-format-versioning.ts';
 
 /** The fields that the record has in every phase. */
@@ -76,7 +76,7 @@ export type VersionedRecord = {
   /** The members that the user has excused from reporting before the cluster is formed. */
   readonly formWithout?: readonly string[];
   /** The data that the seed of this generation starts with, instead of an empty store. */
-  readonly restore?: RestoreSource;
+  readonly restore?: RestoredDataLocation;
   /** The earlier generation whose data is valid again after a restore was rolled back. */
   readonly dataReturn?: RollbackRecord;
   /** Present if some adopted volumes must not start. */

@@ -121,7 +121,7 @@ export function logSegmentsFitting(sizeBytes: number, quotaBytes: number): numbe
 }
 
 /** An etcd flag that the agent lowered. A requested value of 0 means unlimited. */
-export type LoweredSetting = {
+export type LoweredOption = {
   readonly name: string;
   readonly requested: number;
   readonly effective: number;
@@ -132,7 +132,7 @@ export function loweredSettings(
   options: EtcdOptions,
   effective: EtcdOptions,
   minor: number,
-): LoweredSetting[] {
+): LoweredOption[] {
   const flagsOf = (each: EtcdOptions): Readonly<Record<string, number>> => ({
     'quota-backend-bytes': each.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT,
     'snapshot-count': snapshotCountOf(each, minor),

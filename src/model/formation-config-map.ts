@@ -11,7 +11,7 @@ import {
 import { MIGRATION_KEY, parseMigrationRecord } from './migration/migration-record.ts';
 import { HOLD_KEY, parseFenceRecord } from './recovery-fencing-record.ts';
 import { parseRollbackRecord, RETURN_KEY } from './restore-rollback-record.ts';
-import { parseRestoreSource, RESTORE_KEY } from './restored-data-location.ts';
+import { parseRestoredDataLocation, RESTORE_KEY } from './restored-data-location.ts';
 
 export type ConfigMapData = Readonly<Record<string, string>>;
 export type FormationData = Omit<VersionedRecord, 'resourceVersion'>;
@@ -30,7 +30,7 @@ type Entries<T> = {
  */
 const ENTRIES: Entries<Omit<FormationData, 'formWithout' | 'applied'>> = {
   record: ['record', parseFormationRecord],
-  restore: [RESTORE_KEY, parseRestoreSource],
+  restore: [RESTORE_KEY, parseRestoredDataLocation],
   dataReturn: [RETURN_KEY, parseRollbackRecord],
   hold: [HOLD_KEY, parseFenceRecord],
   adoption: [ADOPTION_KEY, parseAdoptionRecord],

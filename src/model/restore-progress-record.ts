@@ -106,7 +106,7 @@ const recordSchema = v.object({
   revisionFloor: count,
 });
 
-export type RestoreSelection = Readonly<v.InferOutput<typeof selectionSchema>>;
+export type RecordedSelection = Readonly<v.InferOutput<typeof selectionSchema>>;
 export type PreparedData = Readonly<v.InferOutput<typeof preparedSchema>>;
 export type Transaction = Readonly<v.InferOutput<typeof transactionSchema>>;
 export type FinishedRestore = Readonly<v.InferOutput<typeof finishedSchema>>;
@@ -131,7 +131,7 @@ export function isOutagePlanned(active: Transaction | undefined): boolean {
 }
 
 /** Returns whether two selections mean the same keys. Several snapshots can lead to one revision of a history. */
-export function isSameSelection(a: RestoreSelection, b: RestoreSelection): boolean {
+export function isSameSelection(a: RecordedSelection, b: RecordedSelection): boolean {
   return a.history === b.history && a.revision === b.revision;
 }
 

@@ -7,7 +7,7 @@ import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
 import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
-export type RestoreSource = {
+export type RestoredDataLocation = {
   /** The generation that the data is for. An entry with another generation is stale. */
   readonly generation: number;
   /** The URL that serves the prepared files, such as `http://10.1.2.3:2384`. */
@@ -51,11 +51,11 @@ const sourceSchema = v.object({
 });
 
 /** Returns the entry in `text`, or a clause that says what is wrong with it. */
-export function parseRestoreSource(text: string): RestoreSource | { readonly invalid: string } {
+export function parseRestoredDataLocation(text: string): RestoredDataLocation | { readonly invalid: string } {
   return parseConfigMapEntry(sourceSchema, text);
 }
 
-export function formatRestoreSource(source: RestoreSource): string {
+export function formatRestoredDataLocation(source: RestoredDataLocation): string {
   return JSON.stringify(source);
 }
 

@@ -17,7 +17,7 @@ import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { parseResolvConf } from '../adapters/dns/resolv-conf.ts';
 import { openAuthClient } from '../adapters/etcd/lazy-auth-client.ts';
 import type { ApiTransport } from '../adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
 import { NATIVE_SIDECARS_SINCE, waitForServerMinor } from '../adapters/kube/server-version.ts';
@@ -50,7 +50,7 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
   const state: State = { queue: undefined };
   const metrics = createOperatorMetrics(() => state.queue?.depth() ?? 0);
   const transport = withCallMetrics(await openTransport(config), metrics);
-  const api = createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER });
+  const api = createHttpObjectClient({ transport, fieldManager: FIELD_MANAGER });
   const servers: Pick<Server, 'close' | 'closeAllConnections'>[] = [];
   const shutdown = new AbortController();
   let webhookDone: Promise<void> | undefined;

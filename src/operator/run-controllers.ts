@@ -29,12 +29,12 @@ import { AuthReconciler, type OpenAuthClient } from './auth/auth-reconciler.ts';
 import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
 import { createBackupController } from './backup/controller.ts';
 import { ClusterUidTracker, type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
-import { AgentWatch } from './cluster/observe/agent-status-poller.ts';
-import { KnownSchedules } from './cluster/observe/backup-schedule-cache.ts';
-import { type ClusterViews, createClusterViews } from './cluster/observe/kubernetes-object-caches.ts';
+import { AgentStatusPoller } from './cluster/observe/agent-status-poller.ts';
+import { BackupScheduleCache } from './cluster/observe/backup-schedule-cache.ts';
+import { createObjectCaches, type ObjectCaches } from './cluster/observe/kubernetes-object-caches.ts';
 import { observeCluster } from './cluster/observe/observe-cluster.ts';
 import { Warnings } from './cluster/observe/read-warning-events.ts';
-import { OwnWrites } from './cluster/observe/track-uncached-writes.ts';
+import { UncachedWrites } from './cluster/observe/track-uncached-writes.ts';
 import type { SecretsAccess } from './cluster/reconcile/reconcile-certificates.ts';
 import { UpgradeTurns } from './cluster/reconcile/upgrade-turns.ts';
 import { reconcilePriorityOf } from './cluster/reconcile-priority.ts';
@@ -45,7 +45,7 @@ import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
 import type { Issuer } from './tls/certificate-reconcile-types.ts';
 import { CertificateReconciler } from './tls/certificate-reconciler.ts';
-import { OperatorIdentities } from './tls/operator-client-certificates.ts';
+import { OperatorClientCertificates } from './tls/operator-client-certificates.ts';
 
 export type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
@@ -95,7 +95,7 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
   };
   const onNotification = (type: ResourceType, notification: ReflectorNotification): void =>
     logWatchFailure(deps.logger, type, notification);
-  const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNotification });
+  const views = createObjectCaches({ reader: api, namespaces, clock, random, onChange, onNotification });
   const source = { component: COMPONENT, instance: deps.instance };
   const events = createEventRecorder({ events: api, source, clock, random });
   const reconcile = reconcileDepsOf(deps, { views, events, onChange }, signal);
@@ -149,7 +149,7 @@ function createClusterQueue(
 }
 
 type Watchers = {
-  readonly views: ClusterViews;
+  readonly views: ObjectCaches;
   readonly events: EventRecorder;
   readonly onChange: (cluster: string) => void;
 };
@@ -158,20 +158,33 @@ function reconcileDepsOf(
   deps: OperateDeps,
   { views, events, onChange }: Watchers,
   signal: AbortSignal,
-): ReconcileDeps & { readonly schedules: KnownSchedules; readonly defragSpread: CronSpread } {
+): ReconcileDeps & { readonly schedules: BackupScheduleCache; readonly defragSpread: CronSpread } {
   const { api, http, clock, random, logger, settings, issuer, metrics, agentPort, agentTlsPort } = deps;
   const { clusterDomain } = settings;
   const nowMs = (): number => Date.parse(clock.timestamp());
   const secrets = api;
-  const identities = new OperatorIdentities({ secrets, issuer, nowMs, openHttp: deps.openSecureHttp });
-  const certificates = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
-  const encryption = { certificates, identities, clusterDomain, secretsAccess: deps.secretsAccess };
+  const identities = new OperatorClientCertificates({
+    secrets,
+    issuer,
+    nowMs,
+    openHttp: deps.openSecureHttp,
+  });
+  const reconciler = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
+  const certificates = {
+    certificates: reconciler,
+    identities,
+    clusterDomain,
+    secretsAccess: deps.secretsAccess,
+  };
   const secureHttp = (cluster: string): HttpClient | undefined => identities.httpOf(cluster);
-  const own = new OwnWrites();
+  const uncachedWrites = new UncachedWrites();
   return {
     views,
     advice: deps.advice,
-    agents: new AgentWatch({ http, secureHttp, agentPort, agentTlsPort, clock, random, onChange }, signal),
+    agents: new AgentStatusPoller(
+      { http, secureHttp, agentPort, agentTlsPort, clock, random, onChange },
+      signal,
+    ),
     clock,
     logger,
     settings,
@@ -179,16 +192,16 @@ function reconcileDepsOf(
     writer: api,
     records: api,
     applied: new AppliedObjects(api),
-    own,
+    uncachedWrites,
     upgrades: new UpgradeTurns(deps.concurrentUpgrades, onChange),
     defragSpread: new CronSpread(onChange),
-    incarnations: new ClusterUidTracker(),
-    encryption,
-    auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), encryption },
+    clusterUids: new ClusterUidTracker(),
+    certificates,
+    auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), certificates },
     connections: new ConnectionReconciler({ secrets, nowMs }),
     warnings: new Warnings(api, clock),
-    schedules: new KnownSchedules(onChange),
-    report: { writer: api, events, metrics, own, clusterDomain },
+    schedules: new BackupScheduleCache(onChange),
+    report: { writer: api, events, metrics, uncachedWrites, clusterDomain },
   };
 }
 

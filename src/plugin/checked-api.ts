@@ -9,13 +9,13 @@ import type { ObjectName, ObjectReader, ObjectScope } from '../adapters/kube/obj
 import { readPodLog } from '../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { waitForServerMinor } from '../adapters/kube/server-version.ts';
-import type { Access } from './connect-to-kubernetes.ts';
-import { CtlError } from './plugin-error.ts';
+import type { KubernetesConnection } from './connect-to-kubernetes.ts';
+import { PluginError } from './plugin-error.ts';
 
 /** The connection of one command, and the signal that aborts all of its requests when the user interrupts it. */
-export type CommandContext = Access & { readonly signal: AbortSignal };
+export type CommandContext = KubernetesConnection & { readonly signal: AbortSignal };
 
-/** Returns API calls that throw a `CtlError` if they fail. */
+/** Returns API calls that throw a `PluginError` if they fail. */
 export function checkedApi(context: CommandContext) {
   const { signal } = context;
   const resultOf = async <T>(
@@ -70,29 +70,29 @@ export async function explainFailure(
   context: CommandContext,
   { verb, type }: FailedApiRequest,
   failure: Failure,
-): Promise<CtlError> {
+): Promise<PluginError> {
   const { namespace, server } = context;
   if (failure.kind === 'unknown') {
-    return new CtlError(
+    return new PluginError(
       'API_SERVER_UNREACHABLE',
       `no usable response from the API server ${server} (${failure.why}). Check the connection with \`kubectl version\`.`,
     );
   }
   switch (failure.kind === 'refused' ? failure.status : undefined) {
     case 401:
-      return new CtlError(
+      return new PluginError(
         'ACCESS_DENIED',
         `the API server ${server} rejected your credentials. Log in again, or choose another --context.`,
       );
     case 403:
-      return new CtlError(
+      return new PluginError(
         'ACCESS_DENIED',
         `you do not have permission to ${verb} ${type.plural} in namespace ${namespace}. Ask for the ${verb === 'list' || verb === 'get' ? 'view' : 'edit'} role in that namespace, or choose another --namespace.`,
       );
     case 404:
-      return new CtlError('DEFINITIONS_MISSING', await explainMissingCrd(context, type));
+      return new PluginError('DEFINITIONS_MISSING', await explainMissingCrd(context, type));
     default:
-      return new CtlError(
+      return new PluginError(
         'REQUEST_REFUSED',
         `the API server rejected the request to ${verb} ${type.plural}: ${failureText(failure)}.`,
       );
@@ -117,7 +117,7 @@ async function explainMissingCrd(
  * Checks an RBAC permission before a command changes anything. If the check itself fails, the command continues,
  * because the API server enforces the permission anyway.
  *
- * @throws CtlError ACCESS_DENIED
+ * @throws PluginError ACCESS_DENIED
  */
 export async function requirePermission(
   { transport, namespace, signal }: CommandContext,
@@ -127,7 +127,7 @@ export async function requirePermission(
   const group = apiVersion.replace(/\/?[^/]+$/, '');
   const review = await checkAccess(transport, { verb, group, resource, namespace }, signal);
   if (review.kind === 'done' && !review.value) {
-    throw new CtlError(
+    throw new PluginError(
       'ACCESS_DENIED',
       `you do not have permission to ${verb} ${resource} in namespace ${namespace}. Ask for the edit role in that namespace.`,
     );

@@ -2,7 +2,7 @@
 
 import type { ApiCredentials } from '../adapters/kube/api-credentials.ts';
 import type { ApiTransport } from '../adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
 import type {
@@ -13,7 +13,7 @@ import type {
 } from '../adapters/kube/object-client-interface.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { noResponseText } from '../runtime/http-response.ts';
-import { CtlError } from './plugin-error.ts';
+import { PluginError } from './plugin-error.ts';
 import { proxyFromEnvironment } from './proxy-from-environment.ts';
 
 /** The kubectl flags that select a server and a namespace. */
@@ -23,7 +23,7 @@ export type ConnectOptions = {
   readonly namespace?: string;
 };
 
-export type Access = {
+export type KubernetesConnection = {
   readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
   readonly transport: Pick<ApiTransport, 'exchange'>;
   /** The namespace from `--namespace`, or else from the context. */
@@ -38,8 +38,8 @@ export type Access = {
 /** The field manager of all writes, as shown by `kubectl get --show-managed-fields`. */
 const FIELD_MANAGER = 'kubectl-etcd';
 
-/** @throws CtlError KUBECONFIG_UNUSABLE */
-export async function connect(connectOptions: ConnectOptions): Promise<Access> {
+/** @throws PluginError KUBECONFIG_UNUSABLE */
+export async function connectToKubernetes(connectOptions: ConnectOptions): Promise<KubernetesConnection> {
   const context = connectOptions.context === undefined ? {} : { context: connectOptions.context };
   const source =
     connectOptions.kubeconfig === undefined
@@ -47,11 +47,11 @@ export async function connect(connectOptions: ConnectOptions): Promise<Access> {
       : ({ kind: 'file', path: connectOptions.kubeconfig, ...context } as const);
   const found = await findCredentials(source, () => systemClock.nowMs());
   if (found.kind === 'unusable') {
-    throw new CtlError('KUBECONFIG_UNUSABLE', `${found.why}.`);
+    throw new PluginError('KUBECONFIG_UNUSABLE', `${found.why}.`);
   }
   const transport = openTransport(found.credentials);
   return {
-    api: createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER }),
+    api: createHttpObjectClient({ transport, fieldManager: FIELD_MANAGER }),
     transport,
     namespace: connectOptions.namespace ?? found.credentials.namespace ?? 'default',
     server: found.credentials.server,

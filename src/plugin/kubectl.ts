@@ -2,7 +2,7 @@
 
 import { type CommandResult, runCommand } from '../runtime/run-external-command.ts';
 import type { CommandContext } from './checked-api.ts';
-import { CtlError } from './plugin-error.ts';
+import { PluginError } from './plugin-error.ts';
 
 export const POD_EXEC = { apiVersion: 'v1', plural: 'pods/exec' };
 
@@ -25,8 +25,8 @@ export function runKubectl(
   return runCommand({ file: 'kubectl', args: all, environment: process.env, timeoutMs }, context.signal);
 }
 
-export function kubectlMissingError(): CtlError {
-  return new CtlError(
+export function kubectlMissingError(): PluginError {
+  return new PluginError(
     'KUBECTL_MISSING',
     'kubectl is required to run commands in Pods, but was not found on the PATH. Install kubectl.',
   );

@@ -1,5 +1,5 @@
 /** The error codes of the plugin, documented in docs/reference/errors.md. */
-type CtlCode =
+type PluginCode =
   | 'ACCESS_DENIED'
   | 'API_SERVER_UNREACHABLE'
   | 'BACKUP_PLACE_UNKNOWN'
@@ -20,11 +20,11 @@ type CtlCode =
   | 'VERSION_UNKNOWN';
 
 /** An error whose message says in one line what failed and what to do. */
-export class CtlError extends Error {
-  override readonly name = 'CtlError';
-  readonly code: CtlCode;
+export class PluginError extends Error {
+  override readonly name = 'PluginError';
+  readonly code: PluginCode;
 
-  constructor(code: CtlCode, message: string) {
+  constructor(code: PluginCode, message: string) {
     super(message);
     this.code = code;
   }

@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test';
 import type { Answer, HashKv, MaintenanceApi } from '../../src/adapters/etcd/member-api.ts';
 import type { ActionResult } from '../../src/agent/act/action-result.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { Cycle } from '../../src/agent/control-loop.ts';
+import { ControlLoop } from '../../src/agent/control-loop.ts';
 import { RULES } from '../../src/agent/decide/decision-functions.ts';
 import { emptyHistory } from '../../src/agent/decide/update-decision-history.ts';
 import { HashComparison } from '../../src/agent/observe/hash-comparison.ts';
@@ -44,7 +44,7 @@ export async function runLoop(t: TestContext, agent: Agent, options: Options) {
   const performed: string[] = [];
   let gateAnswers = 0;
   let turns = 0;
-  const cycle = new Cycle({
+  const cycle = new ControlLoop({
     rules: RULES,
     clock: agent.clock,
     logger,
@@ -64,7 +64,7 @@ export async function runLoop(t: TestContext, agent: Agent, options: Options) {
     onDecision: (_view, decision) => {
       decided.push(`${decision.kind} ${decision.reason}`);
     },
-    perform: async (view, decision) => {
+    applyDecision: async (view, decision) => {
       performed.push(decision.kind);
       return options.perform?.(view, decision) ?? { kind: 'done' };
     },

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { VolumeStore } from '../../src/adapters/volume/member-volume-interface.ts';
-import { perform } from '../../src/agent/act/apply-decision.ts';
+import { applyDecision } from '../../src/agent/act/apply-decision.ts';
 import { createMembershipCalls } from '../../src/agent/act/membership-calls.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { Cycle } from '../../src/agent/control-loop.ts';
+import { ControlLoop } from '../../src/agent/control-loop.ts';
 import { RULES } from '../../src/agent/decide/decision-functions.ts';
 import { emptyHistory } from '../../src/agent/decide/update-decision-history.ts';
 import { Waker } from '../../src/agent/waker.ts';
@@ -49,15 +49,15 @@ async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = a
     api: agent.cluster.api,
     certificates: noCertificates(),
   };
-  const cycle = new Cycle({
+  const cycle = new ControlLoop({
     ...deps,
     waker: new Waker(systemClock),
     isLeaving: () => false,
     onDataQuarantined: () => undefined,
     onGateAnswered: () => agent.probe.recordGateAnswered(),
     onDecision: (_view, decision) => void decided.push(decision.kind),
-    perform: (view, decision, signal) =>
-      perform(deps, view, decision, signal).finally(() => {
+    applyDecision: (view, decision, signal) =>
+      applyDecision(deps, view, decision, signal).finally(() => {
         stop.abort();
       }),
   });

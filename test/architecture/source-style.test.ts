@@ -55,6 +55,16 @@ describe('a source file', () => {
     );
   });
 
+  it('exports no type whose name another file exports', () => {
+    const names = SOURCES.flatMap(
+      ({ code }) => code.match(/(?<=^export (type|interface|class) )\w+/gm) ?? [],
+    );
+    assert.deepEqual(
+      names.filter((name, index) => names.indexOf(name) !== index),
+      [],
+    );
+  });
+
   it('has no spread that only packs lines', () => {
     const packed = SOURCES.filter(({ code }) => /^\s*\.\.\.(\{.*\}|\[[^\]]*\]),$/m.test(code));
     assert.deepEqual(

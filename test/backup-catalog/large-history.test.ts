@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { zstdCompressSync } from 'node:zlib';
 import { countOf, segmentNameOf } from '../../src/backup-catalog/segment-names.ts';
-import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { encodeChange, encodeHeader } from '../../src/jobs/backup-format/change-segment-codec.ts';
 import { BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 
@@ -65,7 +65,7 @@ for (const layout of [2, 3] as const) {
       await world.startArchive();
       await world.waitForNotification('listed');
       assert.ok(world.notifications.every(({ kind }) => kind !== 'needs-snapshot'));
-      assert.partialDeepStrictEqual(summaryOf(await world.histories()), [
+      assert.partialDeepStrictEqual(summarizeStoredBackups(await world.histories()), [
         { id: 'a1', ranges: [{ from: { revision: 1 }, to: { revision: SEGMENTS + 2 } }] },
       ]);
       assert.equal(world.state.segments, SEGMENTS + 1);
@@ -82,11 +82,11 @@ for (const layout of [2, 3] as const) {
 
     it('is indexed by retention, which deletes nothing, and is then cheap to list and to restore', async () => {
       const { world, startMs, costOf } = await aLargeHistory(layout);
-      const before = summaryOf(await world.histories());
+      const before = summarizeStoredBackups(await world.histories());
       const objects = world.memory.objects.size;
       assert.deepEqual(await world.prune({}), { removed: [], refused: undefined });
       assert.equal(world.memory.objects.size, objects + 1);
-      assert.deepEqual(summaryOf(await world.histories()), before);
+      assert.deepEqual(summarizeStoredBackups(await world.histories()), before);
       assert.equal(countOf((await world.histories())[0]?.segments ?? []), SEGMENTS);
       assert.ok((await costOf(() => world.histories())) < 2_100);
       assert.ok((await costOf(() => world.prune({}))) < 2_100);

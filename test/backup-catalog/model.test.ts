@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { rangesOf } from '../../src/backup-catalog/restorable-ranges.ts';
-import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { errorCode, errorText } from '../../src/runtime/error-text.ts';
 import { aKey, BackupWorld } from '../jobs/support/backup-world.ts';
 import type { Keys } from '../jobs/support/model-etcd.ts';
@@ -236,7 +236,7 @@ async function assertListing({ world, hasClockJumped }: Model): Promise<void> {
       (error: unknown) =>
         assert.match(errorCode(error) ?? errorText(error), /^(POINT_MISSING|HISTORY_AMBIGUOUS)$/),
     );
-  const listing = summaryOf(await world.histories());
+  const listing = summarizeStoredBackups(await world.histories());
   if (listing.length > 0) {
     assert.equal(await revisionOf({}), listing.find(({ isDefault }) => isDefault)?.latest?.revision);
   }

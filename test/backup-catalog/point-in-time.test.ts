@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
-import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { BackupWorld } from '../jobs/support/backup-world.ts';
 
 function aWorld(t: TestContext): BackupWorld {
@@ -58,7 +58,7 @@ describe('a point in time', () => {
       message: /between revision 2 \(.*\) and revision 4 \(/,
     });
     assert.equal(await world.names({ untilRevision: 3 }), 'acknowledged early');
-    assert.partialDeepStrictEqual(summaryOf(await world.histories())[0]?.gaps, [
+    assert.partialDeepStrictEqual(summarizeStoredBackups(await world.histories())[0]?.gaps, [
       { from: { revision: 2 }, to: { revision: 4 }, cause: 'TimesUnknown' },
     ]);
   });

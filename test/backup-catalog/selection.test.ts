@@ -7,7 +7,7 @@ import { predecessorOf } from '../../src/backup-catalog/backup-history-lineage.t
 import { estimateHighestRevision } from '../../src/backup-catalog/estimate-highest-revision.ts';
 import { formatManifest } from '../../src/backup-catalog/manifest.ts';
 import { manifestNameOf } from '../../src/backup-catalog/read-backup-manifest.ts';
-import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { aKey, BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../jobs/support/model-etcd.ts';
 
@@ -42,7 +42,7 @@ describe('the latest state', () => {
     await world.put('day');
     await world.backUp(null);
     assert.equal(await world.names({ schedule: 'nightly' }), 'day night');
-    assert.partialDeepStrictEqual(summaryOf(await world.histories()), [
+    assert.partialDeepStrictEqual(summarizeStoredBackups(await world.histories()), [
       { latest: { revision: 3 }, isDefault: true },
     ]);
   });
@@ -57,7 +57,7 @@ describe('the latest state', () => {
       assert.equal(await world.names(pick), 'good');
     }
     assert.match((await world.plan()).remark ?? '', /revision 3 .* safety backup .* restore revision 3 /);
-    assert.equal(summaryOf(await world.histories())[0]?.latest?.revision, 2);
+    assert.equal(summarizeStoredBackups(await world.histories())[0]?.latest?.revision, 2);
     assert.equal(await world.names({ untilRevision: 3 }), 'good mistake');
 
     [world.etcd, world.cluster] = [
@@ -265,7 +265,7 @@ describe('a store that is read from another directory level', () => {
   it('says why a snapshot is unusable', async (t) => {
     const world = aWorld(t);
     world.memory.objects.delete((await world.backUp()).stored.name);
-    assert.match(summaryOf(await world.histories())[0]?.unusableReason ?? '', /is missing/);
+    assert.match(summarizeStoredBackups(await world.histories())[0]?.unusableReason ?? '', /is missing/);
   });
 });
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
@@ -19,8 +19,8 @@ import type { Segment } from '../../src/backup-catalog/segment-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/backup-format/encryption.ts';
 import type { ArchiveNotification } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
-import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { runContinuousBackupLoop } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
@@ -50,7 +50,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       signal: t.signal,
     });
     const url = etcd.clientUrl;
-    const store = createFolderStore(join(folder, 'store'));
+    const store = createLocalDirectoryStore(join(folder, 'store'));
     const archive = record(t, { url, clients, maintenance, store, key: KEY });
     await archive.until((notification) => notification.kind === 'follows');
     const hashNow = async (): Promise<HashKv> => {
@@ -103,7 +103,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     for (const [index, [target, expected]] of targets.entries()) {
       const dataDirectory = join(folder, `restored-${index}`);
       const peerUrl = `http://${addresses.of(1)}:2380`;
-      const built = await buildSelectedData(
+      const built = await buildFromRestorePoint(
         deps,
         { kind: 'newest', folder: 'team/demo/', ...target },
         {
@@ -139,7 +139,7 @@ type Recorded = {
   readonly url: string;
   readonly clients: ReturnType<typeof createEtcd3Clients>;
   readonly maintenance: ReturnType<typeof createEtcd3MaintenanceApi>;
-  readonly store: ReturnType<typeof createFolderStore>;
+  readonly store: ReturnType<typeof createLocalDirectoryStore>;
   readonly key: Exclude<typeof KEY, { readonly invalid: string }> | undefined;
 };
 
@@ -149,7 +149,7 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
   t.after(() => stop.abort());
   let last: Segment | undefined;
   const waiting = new Set<(notification: ArchiveNotification) => void>();
-  const recording = archiveCluster(
+  const recording = runContinuousBackupLoop(
     {
       ...apisOf(clients, maintenance),
       changes: createEtcd3ChangesApi(clients),

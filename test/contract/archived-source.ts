@@ -5,12 +5,12 @@ import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { databaseOf } from '../../src/adapters/etcd/read-offline-cluster-metadata.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
 import { takeCatalogedBackup } from '../../src/jobs/backup/take-backup.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { verifyBackup } from '../../src/jobs/verify/run-restore-test.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
@@ -47,7 +47,7 @@ export async function aSource(t: TestContext, version: string, extraConfig: Etcd
   };
   const dataDirectory = join(aStoreDirectory(), 'data');
   const etcd = await start(dataDirectory);
-  const [url, apis, store] = [etcd.clientUrl, apisOf(clients), createFolderStore(aStoreDirectory())];
+  const [url, apis, store] = [etcd.clientUrl, apisOf(clients), createLocalDirectoryStore(aStoreDirectory())];
   const client = clients.of(url);
   const etcdutl = await etcdutlOf(version, signal);
   const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
@@ -93,7 +93,7 @@ export async function aSource(t: TestContext, version: string, extraConfig: Etcd
       const folder = aStoreDirectory();
       const peerUrl = `http://${addresses.of(started.length)}:2380`;
       const data = { dataDirectory: join(folder, 'data'), memberName: 'm0', peerUrl, token: 'restored' };
-      const built = await buildSelectedData(
+      const built = await buildFromRestorePoint(
         { ...target, etcdutl, hasher: undefined, etcd: createPrivateEtcd(programs.etcd), batchBytes },
         { ...LATEST, ...pick },
         { ...data, ...options, version: versionOf(version), bumpsRevision: false },

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
@@ -46,7 +46,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     }
     await client.lease(600, { autoKeepAlive: false }).put('leased').value('x');
     const folder = aFolder(t);
-    const store = createFolderStore(join(folder, 'store'));
+    const store = createLocalDirectoryStore(join(folder, 'store'));
     const maintenance = createEtcd3MaintenanceApi(clients);
     const sources: string[] = [];
     const manifest = await takeBackup(
@@ -183,7 +183,7 @@ async function aBackup(t: TestContext, version: string, compactsBeforeHash = fal
   t.after(() => clients.close());
   await clients.of(etcd.clientUrl(0)).put('key').value('value');
   const folder = aFolder(t);
-  const store = createFolderStore(join(folder, 'store'));
+  const store = createLocalDirectoryStore(join(folder, 'store'));
   const maintenance = createEtcd3MaintenanceApi(clients);
   const snapshots = createEtcd3SnapshotApi(clients, maintenance);
   const snapshot: typeof snapshots.snapshot = async (clientUrl, signal) => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createAzureStore } from '../../src/adapters/backup-store/azure-store.ts';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { createGcsStore } from '../../src/adapters/backup-store/gcs-store.ts';
 import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
 import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
@@ -28,7 +28,7 @@ const STORES = {
 async function openBehindProxy<Settings extends { readonly endpoint: string | undefined }>(
   t: TestContext,
   started: Promise<Settings>,
-  create: (settings: Settings, idleMs?: number) => BackupStore,
+  create: (settings: Settings, idleMs?: number) => BackupStoreClient,
 ) {
   const { settings, proxy } = await behindProxy(t, await started);
   const [setUp, store] = [create(settings), create(settings, IDLE_MS)];

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
 import { takeCatalogedBackup } from '../../src/jobs/backup/take-backup.ts';
@@ -22,7 +22,7 @@ import { apisOf, openClients, STORED_CLUSTER, startTestArchive } from './stored-
 for (const version of TRIED_ETCD_VERSIONS) {
   const open = async (t: TestContext) => {
     const member = await startLoneMember(t, version);
-    const store = createFolderStore(aStoreDirectory());
+    const store = createLocalDirectoryStore(aStoreDirectory());
     const target = (key?: BackupKey) => ({ store, key, compression: 'none' as const });
     return {
       ...member,
@@ -129,7 +129,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 
   describe(`a store that commit c71bb81 wrote, restored into etcd ${version}`, () => {
-    const store = createFolderStore(join(import.meta.dirname, 'format-1-store'));
+    const store = createLocalDirectoryStore(join(import.meta.dirname, 'format-1-store'));
     const keys = {
       plain: undefined,
       compressed: undefined,

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { ClusterApi } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
 import { type FormationRecord, parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { Known } from '../../src/model/known-or-unknown-value.ts';
 import { formed, forming, UID, unformed } from '../support/member-view-fixture.ts';
 
 /** Kubernetes as seen by an agent of `demo` in `default`: size 3, an Unformed record, and no Pods. */
 export type ClusterUnderContract = {
-  readonly api: ClusterApi;
+  readonly api: KubernetesClient;
   readonly scale: (replicas: number) => void;
   readonly deleteSet: () => void;
   readonly removeRecord: () => void;
@@ -21,12 +21,12 @@ export type ClusterUnderContract = {
   readonly fail: (how: 'unreachable' | 'unavailable' | 'lose-acks' | 'not-at-all') => void;
 };
 
-/** Defines the tests that every ClusterApi must pass. */
+/** Defines the tests that every KubernetesClient must pass. */
 export function clusterApiContract(
   label: string,
   start: (t: TestContext) => Promise<ClusterUnderContract>,
 ): void {
-  describe(`${label} satisfies the ClusterApi contract`, () => {
+  describe(`${label} satisfies the KubernetesClient contract`, () => {
     it('reads the current desired state of the StatefulSet', async (t) => {
       const { api, scale, deleteSet } = await start(t);
       assert.deepEqual(answerOf(await api.readStatefulSet(t.signal)), {
@@ -148,13 +148,13 @@ export function clusterApiContract(
   });
 }
 
-async function versionOf(t: TestContext, api: ClusterApi): Promise<string> {
+async function versionOf(t: TestContext, api: KubernetesClient): Promise<string> {
   const found = answerOf(await api.readRecord(t.signal));
   assert.ok(found !== 'absent');
   return found.resourceVersion;
 }
 
-async function recordOf(t: TestContext, api: ClusterApi): Promise<FormationRecord> {
+async function recordOf(t: TestContext, api: KubernetesClient): Promise<FormationRecord> {
   const found = answerOf(await api.readRecord(t.signal));
   assert.ok(found !== 'absent');
   return found.record;

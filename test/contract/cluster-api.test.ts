@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import { createHttpClusterApi } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
+import { createHttpKubernetesClient } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
 import { formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { type ApiFault, startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import {
@@ -41,7 +41,7 @@ clusterApiContract('the agent’s HTTP client', async (t: TestContext): Promise<
     await Promise.all([http.close(), apiServer.close()]);
   });
   return {
-    api: createHttpClusterApi({
+    api: createHttpKubernetesClient({
       http,
       clock: aManualClock(),
       apiUrl: apiServer.url,

@@ -16,11 +16,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { formatManifest, parseManifest } from '../../src/backup-catalog/manifest.ts';
 import { type BackupKey, parseBackupKey } from '../../src/jobs/backup-format/encryption.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';
@@ -60,7 +60,7 @@ before(async () => {
       await using etcd = await startEtcd({ version: VERSION, address, dataDirectory, signal: SIGNAL });
       const targets = FORM_NAMES.map((form) => ({
         ...FORMS[form],
-        store: createFolderStore(join(folder, cluster, form)),
+        store: createLocalDirectoryStore(join(folder, cluster, form)),
       }));
       return await storeCluster(clients, etcd.clientUrl, targets, SIGNAL);
     }),
@@ -177,8 +177,8 @@ function workIn(trial: string): readonly string[] {
 function restore(trial: string, { isAtRevision, key, version = versionOf(VERSION) }: RestoreOptions) {
   const { etcd, ...tools } = programs;
   const place = join(trial, 'store');
-  return buildSelectedData(
-    { store: createFolderStore(place), key, ...tools, etcd: createPrivateEtcd(etcd) },
+  return buildFromRestorePoint(
+    { store: createLocalDirectoryStore(place), key, ...tools, etcd: createPrivateEtcd(etcd) },
     isAtRevision === true
       ? { kind: 'newest', folder: folderOf(STORED_CLUSTER), untilRevision: Number(endRevision) }
       : { kind: 'named', name: relative(place, filesIn(place).manifest) },

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { aKey } from '../jobs/support/backup-world.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { restoredData } from './lone-member.ts';
@@ -17,7 +17,7 @@ for (const commit of ['c71bb81', 'd8f18d8e']) {
     it(`restores a store of ${commit} into etcd ${version}, to a revision, a time and its end`, async (t) => {
       const folder = join(import.meta.dirname, 'earlier-stores', commit);
       const [first, second, last] = JSON.parse(readFileSync(join(folder, 'points.json'), 'utf8'));
-      const source = { store: createFolderStore(folder), key: aKey('a') };
+      const source = { store: createLocalDirectoryStore(folder), key: aKey('a') };
       for (const [pick, point] of [
         [{ untilRevision: first.revision }, first],
         [{ untilMs: Date.parse(first.time) }, first],

@@ -4,12 +4,12 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
 import { folderOf, snapshotNameOf } from '../../src/backup-catalog/backup-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import type { BuildDataDeps } from '../../src/jobs/restore/build-data-directory.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { type Fault, type SeenRequest, startFaultyProxy } from '../support/faulty-http-proxy.ts';
@@ -40,9 +40,9 @@ type FaultyStorePath = {
   readonly faulty: S3Settings;
   /** Injects these faults into all later requests for this path. */
   readonly injectFaults: (faultOf: (seen: SeenRequest) => Fault) => void;
-  readonly backUp: (store: BackupStore) => Promise<unknown>;
+  readonly backUp: (store: BackupStoreClient) => Promise<unknown>;
   /** Builds a data directory from the newest backup. */
-  readonly restore: (store: BackupStore) => Promise<unknown>;
+  readonly restore: (store: BackupStoreClient) => Promise<unknown>;
   readonly isDataThere: () => boolean;
 };
 
@@ -85,7 +85,7 @@ export async function startFaultyStoreFixture(t: TestContext): Promise<FaultySto
   };
 }
 
-function backUp(clients: Clients, url: string, store: BackupStore) {
+function backUp(clients: Clients, url: string, store: BackupStoreClient) {
   return takeBackup(
     {
       ...apisOf(clients),
@@ -103,7 +103,11 @@ function backUp(clients: Clients, url: string, store: BackupStore) {
   );
 }
 
-async function restore(store: BackupStore, tools: Pick<BuildDataDeps, 'etcdutl' | 'hasher'>, place: string) {
+async function restore(
+  store: BackupStoreClient,
+  tools: Pick<BuildDataDeps, 'etcdutl' | 'hasher'>,
+  place: string,
+) {
   const dataDirectory = join(place, 'data');
   rmSync(dataDirectory, { recursive: true, force: true });
   const options = {
@@ -115,7 +119,7 @@ async function restore(store: BackupStore, tools: Pick<BuildDataDeps, 'etcdutl' 
     bumpsRevision: true,
   };
   const deps = { store, key: undefined, ...tools, etcd: createPrivateEtcd('unused') };
-  await buildSelectedData(
+  await buildFromRestorePoint(
     deps,
     { kind: 'newest', folder: folderOf(STORED_CLUSTER) },
     options,

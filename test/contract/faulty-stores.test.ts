@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { S3Client } from '@aws-sdk/client-s3';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { createS3Store, listMultipartUploads } from '../../src/adapters/backup-store/s3-store.ts';
 import { StoreError, type StoreErrorCode } from '../../src/adapters/backup-store/store-error.ts';
 import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
@@ -161,7 +161,7 @@ function errorXml(code: string): string {
   return `<?xml version="1.0" encoding="UTF-8"?><Error><Code>${code}</Code><Message>No.</Message></Error>`;
 }
 
-async function manifestsIn(store: BackupStore): Promise<number> {
+async function manifestsIn(store: BackupStoreClient): Promise<number> {
   const objects = await Array.fromAsync(store.list('', SIGNAL));
   return objects.filter(({ name }) => name.endsWith('.json')).length;
 }

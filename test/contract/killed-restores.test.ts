@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { hashDatabase } from '../../src/adapters/etcd/etcdutl.ts';
 import { serveData } from '../../src/adapters/transfer/serve-data-directory.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
@@ -44,7 +44,7 @@ test(`the Job that builds the data is killed ${KILLS} times`, async (t) => {
   const dataDirectory = join(folder, 'original');
   const address = addresses.of(0);
   await using original = await startEtcd({ version: VERSION, address, dataDirectory, signal: t.signal });
-  const store = createFolderStore(join(folder, 'store'));
+  const store = createLocalDirectoryStore(join(folder, 'store'));
   const target = { store, key: undefined, compression: 'zstd' } as const;
   const { revision, hash } = await storeCluster(clients, original.clientUrl, [target], t.signal);
   await original.stop();

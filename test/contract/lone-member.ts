@@ -5,7 +5,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import type { BackupPick } from '../../src/resources/restore/restore-job-config.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
@@ -95,7 +95,7 @@ export async function restoredData(
     token: 'restored',
     bumpsRevision: true,
   };
-  const { revision } = await buildSelectedData(
+  const { revision } = await buildFromRestorePoint(
     { ...source, ...tools },
     { kind: 'newest', folder: folderOf(STORED_CLUSTER), ...pick },
     options,

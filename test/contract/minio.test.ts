@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { HeadObjectCommand, ListObjectVersionsCommand, PutObjectLegalHoldCommand } from '@aws-sdk/client-s3';
 import { ensureMinio } from '../../scripts/tools/ensure-conda-tool.ts';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
 import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
@@ -70,7 +70,7 @@ async function startMinio(t: TestContext, ...bucketFlags: readonly string[]) {
     forcePathStyle: true,
     credentials: USER,
   };
-  const open = (changed: Partial<S3Settings> = {}): BackupStore => {
+  const open = (changed: Partial<S3Settings> = {}): BackupStoreClient => {
     const store = createS3Store({ ...settings, ...changed });
     t.after(() => store.close());
     return store;
@@ -79,7 +79,7 @@ async function startMinio(t: TestContext, ...bucketFlags: readonly string[]) {
 }
 
 /** Takes three backups, and applies a retention policy that keeps one. */
-async function backUpAndPrune(store: BackupStore, before = async (_oldest: string) => {}) {
+async function backUpAndPrune(store: BackupStoreClient, before = async (_oldest: string) => {}) {
   const world = new BackupWorld();
   world.store = store;
   const names: string[] = [];

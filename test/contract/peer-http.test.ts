@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import { createEtcdPerformanceApi } from '../../src/adapters/etcd/read-performance-metrics.ts';
-import { createBootStatusApi } from '../../src/adapters/etcd/startup-status-reader.ts';
+import { createStartupStatusReader } from '../../src/adapters/etcd/startup-status-reader.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { id } from '../support/member-view-fixture.ts';
@@ -36,7 +36,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const learner = await joinedLearner(t, etcd, 1);
       const overHttp = await peers.localMembers(etcd.peerUrl(0), t.signal);
       assert.deepEqual(overHttp, { kind: 'answered', value: await listOf(t, etcd, 0) });
-      const boot = createBootStatusApi(http, peers, etcd.process(1).metricsUrl, etcd.peerUrl(1));
+      const boot = createStartupStatusReader(http, peers, etcd.process(1).metricsUrl, etcd.peerUrl(1));
       const seen = await boot.read(t.signal);
       assert.ok(seen.kind === 'learner', 'the metrics identify the member as a learner');
       const { memberId, clusterId, isLearner, raftAppliedIndex } = seen.status;

@@ -5,13 +5,13 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { moveToDataDirectory } from '../../src/adapters/volume/move-data-directory.ts';
 import { fetchRestored } from '../../src/agent/act/apply-volume-decision.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
-import type { RestoreSource } from '../../src/model/restored-data-location.ts';
+import type { RestoredDataLocation } from '../../src/model/restored-data-location.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 import { STORED_CLUSTER } from './stored-cluster-fixture.ts';
 
@@ -23,7 +23,7 @@ export type BuildProcessConfig = {
   readonly revision: number;
 };
 
-export type FetchProcessConfig = { readonly volume: string; readonly source: RestoreSource };
+export type FetchProcessConfig = { readonly volume: string; readonly source: RestoredDataLocation };
 
 /** Printed when all modules are loaded and the work begins. */
 export const BEGUN = 'begun\n';
@@ -34,7 +34,7 @@ async function build({ store, place, version, programs, revision }: BuildProcess
   const dataDirectory = join(place, 'data');
   rmSync(dataDirectory, { recursive: true, force: true });
   const { etcd, ...tools } = programs;
-  const deps = { store: createFolderStore(store), key: undefined, ...tools };
+  const deps = { store: createLocalDirectoryStore(store), key: undefined, ...tools };
   const buildOptions = {
     version: versionOf(version),
     dataDirectory,
@@ -44,7 +44,7 @@ async function build({ store, place, version, programs, revision }: BuildProcess
     bumpsRevision: false,
   };
   const pick = { kind: 'newest', folder: folderOf(STORED_CLUSTER), untilRevision: revision } as const;
-  await buildSelectedData(
+  await buildFromRestorePoint(
     { ...deps, etcd: createPrivateEtcd(etcd) },
     pick,
     buildOptions,

@@ -6,7 +6,7 @@ import { dataIn } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../src/adapters/kube/object-client-interface.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { createFileVolumeStore } from '../../src/adapters/volume/filesystem-member-volume.ts';
-import { perform } from '../../src/agent/act/apply-decision.ts';
+import { applyDecision } from '../../src/agent/act/apply-decision.ts';
 import { createMembershipCalls } from '../../src/agent/act/membership-calls.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { type AgentConfig, readAgentConfig } from '../../src/agent/config.ts';
@@ -173,7 +173,7 @@ async function renderSeedConfig(config: AgentConfig, signal: AbortSignal): Promi
     token: 'uid-g1-a1',
     maxLearners: 8,
   } as const;
-  const performed = await perform(
+  const performed = await applyDecision(
     {
       rules: RULES,
       clock: aManualClock(),

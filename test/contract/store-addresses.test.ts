@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import dns from 'node:dns';
 import { describe, it, type TestContext } from 'node:test';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { openStore } from '../../src/adapters/backup-store/open-store.ts';
 import type { StoreSettings } from '../../src/adapters/backup-store/store-settings.ts';
 import { isPermanent } from '../../src/jobs/job-runtime/job-errors.ts';
@@ -29,13 +29,13 @@ async function open(
   t: TestContext,
   settings: CloudSettings,
   endpoint = settings.endpoint,
-): Promise<BackupStore> {
+): Promise<BackupStoreClient> {
   const store = await openStore({ ...settings, endpoint });
   t.after(() => store.close());
   return store;
 }
 
-const list = (store: BackupStore) => Array.fromAsync(store.list('team/', NEVER));
+const list = (store: BackupStoreClient) => Array.fromAsync(store.list('team/', NEVER));
 
 function assertFailsPermanently(call: Promise<unknown>, code: string, text: string): Promise<void> {
   return assert.rejects(call, (error: Error) => {

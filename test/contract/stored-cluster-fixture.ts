@@ -1,7 +1,7 @@
 /** Stores a real cluster in a backup store: a snapshot, and the later changes in several segments. */
 
 import assert from 'node:assert/strict';
-import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
@@ -10,14 +10,14 @@ import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-chang
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import type { BackupManifest } from '../../src/backup-catalog/manifest.ts';
 import type { BackupKey } from '../../src/jobs/backup-format/encryption.ts';
-import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import { runContinuousBackupLoop } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
 export const STORED_CLUSTER = { namespace: 'team', name: 'demo' };
 
 /** The store, key and compression of an archive. */
 export type ArchiveTarget = {
-  readonly store: BackupStore;
+  readonly store: BackupStoreClient;
   readonly key: BackupKey | undefined;
   readonly compression: BackupManifest['compression'];
 };
@@ -79,7 +79,7 @@ export function startTestArchive(clients: Clients, url: string, target: ArchiveT
   const follows = Promise.withResolvers<void>();
   let last = 0n;
   let onStored = (): void => {};
-  const recording = archiveCluster(
+  const recording = runContinuousBackupLoop(
     {
       ...apisOf(clients),
       maxLagMs: MAX_LAG_MS,

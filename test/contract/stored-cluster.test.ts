@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { inspectData } from '../../src/adapters/etcd/check-restored-data-directory.ts';
+import { checkRestoredDataDirectory } from '../../src/adapters/etcd/check-restored-data-directory.ts';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { readStoredPeers } from '../../src/adapters/etcd/read-offline-cluster-metadata.ts';
 import { startEtcd } from '../support/etcd-process.ts';
@@ -30,14 +30,19 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const peers = await readStoredPeers(dataDirectory);
     assert.deepEqual([...peers.values()].toSorted(), [first.peerUrl, learnerUrl].toSorted());
     assert.ok([...peers.keys()].includes(BigInt(member.ID).toString(16) as never));
-    assert.equal(await inspectData(dataDirectory, false, t.signal), BigInt(header.cluster_id).toString(16));
+    assert.equal(
+      await checkRestoredDataDirectory(dataDirectory, false, t.signal),
+      BigInt(header.cluster_id).toString(16),
+    );
 
     await using second = await start();
     await (await client.user('root').create('password')).addRole(await client.role('root').create());
     await client.auth.authEnable();
     await second.stop('SIGTERM');
-    await assert.rejects(inspectData(dataDirectory, false, t.signal), { code: 'BACKUP_NEEDS_TLS' });
-    await inspectData(dataDirectory, true, t.signal);
+    await assert.rejects(checkRestoredDataDirectory(dataDirectory, false, t.signal), {
+      code: 'BACKUP_NEEDS_TLS',
+    });
+    await checkRestoredDataDirectory(dataDirectory, true, t.signal);
 
     truncateSync(join(dataDirectory, 'member', 'snap', 'db'), 8_192);
     await assert.rejects(readStoredPeers(dataDirectory));

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type { KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { openWebhook, type Webhook } from '../../src/operator/webhook/open-webhook.ts';
@@ -66,7 +66,7 @@ before(
       read: async () => credentials,
     });
     undo.defer(() => transport.close());
-    const objects = createHttpObjectApi({ transport, fieldManager: 'quorate' });
+    const objects = createHttpObjectClient({ transport, fieldManager: 'quorate' });
     const url = new URL(`https://${host}:${PORT}`);
     startWebhook = async () => {
       const stopping = new AbortController();

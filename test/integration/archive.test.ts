@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type {
   ObjectPage,
@@ -13,7 +13,7 @@ import { ETCD_BACKUP } from '../../src/api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus } from '../../src/api/types/etcd-backup.ts';
 import { archiveStatusOf, NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
-import { KnownSchedules } from '../../src/operator/cluster/observe/backup-schedule-cache.ts';
+import { BackupScheduleCache } from '../../src/operator/cluster/observe/backup-schedule-cache.ts';
 import {
   JOB_ANNOTATION,
   SCHEDULE_LABEL,
@@ -84,13 +84,13 @@ after(() => server[Symbol.asyncDispose]());
 async function apiAs(t: TestContext, fieldManager: string) {
   const transport = createHttpTransport(await credentialsOf(t, server.origin));
   t.after(() => transport.close());
-  return createHttpObjectApi({ transport, fieldManager });
+  return createHttpObjectClient({ transport, fieldManager });
 }
 
 function runController(
   t: TestContext,
   api: Awaited<ReturnType<typeof apiAs>>,
-  schedules: KnownSchedules,
+  schedules: BackupScheduleCache,
 ): void {
   const stop = new AbortController();
   const running = createBackupController({
@@ -122,7 +122,7 @@ describe('a schedule with continuous backup', () => {
     const uid = String(valueAt(created.body, 'metadata.uid'));
     const api = await apiAs(t, 'quorate');
     const measured = Promise.withResolvers<ObservedSchedule>();
-    const schedules = new KnownSchedules((cluster) => {
+    const schedules = new BackupScheduleCache((cluster) => {
       const [known] = schedules.of(cluster);
       if (known?.lastRun !== undefined) {
         measured.resolve(known);
@@ -196,7 +196,7 @@ it('forgets a schedule that is deleted while it is being reconciled', { timeout:
   const api = await apiAs(t, 'quorate');
   const [deleted, forgotten] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let wasRecorded = false;
-  const schedules = new KnownSchedules((cluster) => {
+  const schedules = new BackupScheduleCache((cluster) => {
     const isKnown = schedules.of(cluster).some(({ name }) => name === 'doomed');
     wasRecorded ||= isKnown;
     if (wasRecorded && !isKnown) {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import { aStoreDirectory } from '../adapters/backup-store/store-directory-fixture.ts';
 import { restoredData } from '../contract/lone-member.ts';
@@ -19,7 +19,7 @@ it('restores the data of a kube-apiserver to a time in a stream of Events', {
   const clients = openClients();
   t.after(() => clients.close());
   const target = {
-    store: createFolderStore(aStoreDirectory()),
+    store: createLocalDirectoryStore(aStoreDirectory()),
     key: undefined,
     compression: 'zstd',
   } as const;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
@@ -24,7 +24,7 @@ export const NAMESPACE: ResourceType<AnyObject> = {
   plural: 'namespaces',
 };
 
-export type ObjectApi = ReturnType<typeof createHttpObjectApi>;
+export type ObjectApi = ReturnType<typeof createHttpObjectClient>;
 
 /** A real API server for a test file. */
 export type RealServer = {
@@ -51,7 +51,7 @@ export function setUpRealServer(): RealServer {
   const api = async (t: TestContext, fieldManager = 'quorate'): Promise<ObjectApi> => {
     const transport = createHttpTransport(await credentialsOf(t, server()));
     t.after(() => transport.close());
-    return createHttpObjectApi({ transport, fieldManager });
+    return createHttpObjectClient({ transport, fieldManager });
   };
   return {
     server,

@@ -6,7 +6,7 @@ import {
   type Term,
 } from '../../src/adapters/controller-runtime/election/lease-election.ts';
 import { readLease } from '../../src/adapters/controller-runtime/election/lease-lock.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { LEASE } from '../../src/adapters/kube/resource-type.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
@@ -36,7 +36,7 @@ async function startCandidate(t: TestContext, namespace: string, identity: strin
   let term: Term | undefined;
   const end = runLeaseElection(
     {
-      leases: createHttpObjectApi({ transport, fieldManager: 'quorate' }),
+      leases: createHttpObjectClient({ transport, fieldManager: 'quorate' }),
       namespace,
       name: 'quorate-operator',
       identity,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ReflectorNotification } from '../../src/adapters/controller-runtime/cache/list-watch.ts';
-import type { CachedObject, Change } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { CacheChange, CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import type { AnyLiveObject } from '../support/any-object.ts';
@@ -65,7 +65,7 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
     },
   };
 
-  function applyChange(change: Change<string>): void {
+  function applyChange(change: CacheChange<string>): void {
     const known = mirror.get(change.key);
     assert.equal(known, change.kind === 'added' ? undefined : textOf(change.old), 'no change was skipped');
     if (change.kind === 'removed') {

@@ -6,7 +6,7 @@ import {
   type RecorderNotification,
 } from '../../src/adapters/controller-runtime/events/event-recorder.ts';
 import type { Outcome } from '../../src/adapters/kube/api-call-outcome.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type { ObjectPage } from '../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
@@ -200,7 +200,7 @@ describe('credentials on a real API server', () => {
     const open = async (server: { url: string; ca: string; token: string }) => {
       const transport = createHttpTransport(await credentialsOf(t, server));
       t.after(() => transport.close());
-      return createHttpObjectApi({ transport, fieldManager: 'quorate' });
+      return createHttpObjectClient({ transport, fieldManager: 'quorate' });
     };
     const stranger = await open({ url, ca, token: 'wrong' });
     const refused = await stranger.read(NAMESPACE, { name: 'default' }, t.signal);

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { after, before, type TestContext } from 'node:test';
 import { openAuthClient } from '../../src/adapters/etcd/lazy-auth-client.ts';
 import type { ApiTransport } from '../../src/adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import type { SecretsAccess } from '../../src/operator/cluster/reconcile/reconcile-certificates.ts';
@@ -68,7 +68,7 @@ export function setUpOperatorTestbed(
       const played = undo.use(await startFakeKubernetes({ server, onError, ...options }));
       const transport = transportTo(server, {});
       undo.defer(() => transport.close());
-      const api = createHttpObjectApi({ transport, fieldManager: 'test-admin' });
+      const api = createHttpObjectClient({ transport, fieldManager: 'test-admin' });
       started = { server, client, api, played };
     },
     { timeout: START_TIMEOUT_MS },
@@ -127,7 +127,7 @@ export function startOperator(
   const server = testbed.server();
   const { namespaces, user } = options;
   const transport = transportTo(server, user === undefined ? {} : { 'impersonate-user': user });
-  const watched = watchApi(createHttpObjectApi({ transport, fieldManager: 'quorate' }));
+  const watched = watchApi(createHttpObjectClient({ transport, fieldManager: 'quorate' }));
   options.onStart?.(watched);
   const http = createHttpClient();
   const stopping = new AbortController();

@@ -15,7 +15,7 @@ import {
 import { CHART_VARIANTS } from '../../scripts/chart/variants.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { openWebhook } from '../../src/operator/webhook/open-webhook.ts';
 import { PORTS } from '../../src/resources/ports.ts';
@@ -174,7 +174,7 @@ describe('the chart', () => {
         name: 'quorate-operator',
       },
       {
-        api: createHttpObjectApi({ transport, fieldManager: 'quorate' }),
+        api: createHttpObjectClient({ transport, fieldManager: 'quorate' }),
         namespaces: undefined,
         logger,
         onOutcome: () => {},

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as v from 'valibot';
-import { createHttpClusterApi } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
+import { createHttpKubernetesClient } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
@@ -206,7 +206,7 @@ async function openAgentApi({ names, namespace = '' }: ResolvedSpec) {
     spec: { expirationSeconds: 600 },
   });
   const token = v.parse(v.string(), valueAt(body, 'status.token'));
-  return createHttpClusterApi({
+  return createHttpKubernetesClient({
     http: createHttpClient(),
     clock: systemClock,
     apiUrl: server.url,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { openStore } from '../../src/adapters/backup-store/open-store.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { ETCD_BACKUP } from '../../src/api/custom-resource-kinds.ts';
 import { writeTakeover } from '../../src/backup-catalog/takeover-marks.ts';
@@ -69,7 +69,7 @@ async function aBackedUpCluster(t: TestContext) {
   await world.put('key');
   await world.backUp();
   const { logger } = captureLog();
-  const apiOf = (fieldManager: string) => createHttpObjectApi({ transport, fieldManager });
+  const apiOf = (fieldManager: string) => createHttpObjectClient({ transport, fieldManager });
   const writerOf = (_: unknown, owner: string) =>
     new StatusWriter<object>({
       api: apiOf(owner),

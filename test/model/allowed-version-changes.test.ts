@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { versionStep } from '../../src/model/allowed-version-changes.ts';
+import { checkVersionChange } from '../../src/model/allowed-version-changes.ts';
 import { version } from '../support/observed-objects-fixture.ts';
 
 const STEPS: readonly (readonly [from: string, to: string, expected: string])[] = [
@@ -20,7 +20,7 @@ const STEPS: readonly (readonly [from: string, to: string, expected: string])[] 
 describe('a step from one version to another', () => {
   for (const [from, to, expected] of STEPS) {
     it(`${from} → ${to}: ${expected}`, () => {
-      const step = versionStep(version(from), version(to));
+      const step = checkVersionChange(version(from), version(to));
       assert.ok(step.kind === expected || (step.kind === 'blocked' && step.message.includes(expected)));
     });
   }

@@ -7,7 +7,7 @@ import { planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
 import { planOldData } from '../../src/operator/cluster/plan/plan-preexisting-data-handling.ts';
 import { planVolumeGrowth } from '../../src/operator/cluster/plan/plan-storage-changes.ts';
 import { clusterStatus } from '../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
+import { evaluateAllConditions } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-events.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import type { ObservedCluster, TypedCluster } from '../../src/resources/read/observed-cluster.ts';
@@ -75,7 +75,7 @@ function computeReconcile(world: ObservedCluster, cluster: TypedCluster) {
     'plain',
   );
   const plan = planCluster(observed, 'reason' in resolved ? resolved : undefined);
-  const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);
+  const status = clusterStatus(observed, plan, evaluateAllConditions(observed, plan), SETTINGS);
   clusterEvents(cluster.status, status);
   planOldData(observed);
   planVolumeGrowth(observed);

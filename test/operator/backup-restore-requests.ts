@@ -3,14 +3,14 @@
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { ApiRequest, ApiResponse, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../src/api/annotations.ts';
 import { formatRestoreRecord, RESTORES_KEY } from '../../src/model/restore-progress-record.ts';
 import { clusterToBackUp } from '../../src/operator/backup/cluster-to-back-up.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
 import { ensureSafetyBackup } from '../../src/operator/backup/ensure-safety-backup.ts';
 import { observeCluster } from '../../src/operator/cluster/observe/observe-cluster.ts';
-import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { UncachedWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { createRestoreController } from '../../src/operator/restore/controller.ts';
 import { CONFIG_MAP } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
@@ -116,7 +116,7 @@ export async function recordBackupAndRestoreRequests(): Promise<readonly Recorde
 }
 
 async function recordRequests(situation: Situation, asked: RecordedRequest[]): Promise<void> {
-  const api = createHttpObjectApi({ transport: answeringAs(situation, asked), fieldManager: 'quorate' });
+  const api = createHttpObjectClient({ transport: answeringAs(situation, asked), fieldManager: 'quorate' });
   const clock = aManualClock(NOW_MS);
   const { world } = situation;
   const deps = {
@@ -135,7 +135,7 @@ async function recordRequests(situation: Situation, asked: RecordedRequest[]): P
     },
     clock,
     applied: { isAheadOf: () => false },
-    own: new OwnWrites(),
+    uncachedWrites: new UncachedWrites(),
     warnings: { of: () => undefined },
   };
   const backupRequest = {

@@ -8,7 +8,7 @@ import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../src/api/annotations.ts';
 import { type FormationRecord, formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { podNameOf } from '../../src/model/member-names-and-urls.ts';
-import type { ClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
+import type { ObjectCaches } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { toCachedPart } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { FINALIZER } from '../../src/operator/cluster/reconcile/initialize-cluster.ts';
 import { versionMarkOf } from '../../src/operator/objects/skip-unchanged-applies.ts';
@@ -239,7 +239,7 @@ function ordinals(count: number): readonly number[] {
 }
 
 /** Returns fake cluster views that contain these objects. */
-export function viewsOf(worlds: readonly ClusterObjectSet[]): ClusterViews {
+export function viewsOf(worlds: readonly ClusterObjectSet[]): ObjectCaches {
   return {
     run: async () => {},
     upgrading: () => [],

@@ -5,7 +5,7 @@ import {
   createEventRecorder,
   type EventRecorder,
 } from '../../src/adapters/controller-runtime/events/event-recorder.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { AuthReconciler } from '../../src/operator/auth/auth-reconciler.ts';
 import {
@@ -13,10 +13,10 @@ import {
   type ReconcileDeps,
   reconcileCluster,
 } from '../../src/operator/cluster/controller.ts';
-import { AgentWatch } from '../../src/operator/cluster/observe/agent-status-poller.ts';
-import { createClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
+import { AgentStatusPoller } from '../../src/operator/cluster/observe/agent-status-poller.ts';
+import { createObjectCaches } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../../src/operator/cluster/observe/read-warning-events.ts';
-import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { UncachedWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { UpgradeTurns } from '../../src/operator/cluster/reconcile/upgrade-turns.ts';
 import { ConnectionReconciler } from '../../src/operator/connection/connection-reconciler.ts';
 import { CronSpread } from '../../src/operator/objects/cron-spread.ts';
@@ -24,7 +24,7 @@ import { AppliedObjects } from '../../src/operator/objects/skip-unchanged-applie
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Issuer } from '../../src/operator/tls/certificate-reconcile-types.ts';
 import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
-import { OperatorIdentities } from '../../src/operator/tls/operator-client-certificates.ts';
+import { OperatorClientCertificates } from '../../src/operator/tls/operator-client-certificates.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete-annotation.ts';
@@ -88,11 +88,11 @@ export async function requestsOf(
   const asked: RecordedRequest[] = [];
   const key = `${world.namespace}/${world.name}`;
   const metadata = metadataIn(world);
-  const api = createHttpObjectApi({
+  const api = createHttpObjectClient({
     transport: aRecordingTransport(fates, metadata, asked),
     fieldManager: 'quorate',
   });
-  const done = createHttpObjectApi({
+  const done = createHttpObjectClient({
     transport: aRecordingTransport(['done'], metadata, asked),
     fieldManager: 'quorate',
   });
@@ -105,7 +105,7 @@ export async function requestsOf(
     await reconcileCluster(deps, key, stop.signal);
     await events.run(AbortSignal.abort());
     // The operator may forget its own writes at any time, and then records the same Events again.
-    deps.own.forget(key);
+    deps.uncachedWrites.forget(key);
     clock.advance(RECONCILE_MS);
   }
   stop.abort();
@@ -116,7 +116,7 @@ export async function requestsOf(
 export async function startupRequests(): Promise<readonly RecordedRequest[]> {
   const asked: RecordedRequest[] = [];
   const transport = aRecordingTransport(['done'], {}, asked);
-  const api = createHttpObjectApi({ transport, fieldManager: 'quorate' });
+  const api = createHttpObjectClient({ transport, fieldManager: 'quorate' });
   const stop = new AbortController();
   const options = {
     reader: api,
@@ -127,7 +127,7 @@ export async function startupRequests(): Promise<readonly RecordedRequest[]> {
     onChange: () => {},
     onNotification: () => {},
   };
-  const ended = createClusterViews(options).run(stop.signal);
+  const ended = createObjectCaches(options).run(stop.signal);
   // All fakes respond immediately, so after one tick all lists are read and all watches are open.
   await setImmediate();
   stop.abort();
@@ -138,24 +138,24 @@ export async function startupRequests(): Promise<readonly RecordedRequest[]> {
 function depsOf(
   world: ClusterObjectSet,
   other: ClusterObjectSet,
-  api: ReturnType<typeof createHttpObjectApi>,
+  api: ReturnType<typeof createHttpObjectClient>,
   events: EventRecorder,
   clock: ReturnType<typeof aManualClock>,
   signal: AbortSignal,
 ): ReconcileDeps {
   const settings = someSettings({ clusterDomain: CLUSTER_DOMAIN });
-  const own = new OwnWrites();
+  const uncachedWrites = new UncachedWrites();
   const http = agentsOf(world);
   const nowMs = clock.nowMs;
-  const encryption = {
+  const certificates = {
     certificates: new CertificateReconciler({ secrets: api, writer: api, issuer, nowMs, random: () => 0.5 }),
-    identities: new OperatorIdentities({ secrets: api, issuer, nowMs }),
+    identities: new OperatorClientCertificates({ secrets: api, issuer, nowMs }),
     clusterDomain: CLUSTER_DOMAIN,
     secretsAccess: undefined,
   };
   return {
     views: viewsOf([{ ...other, name: world.name, namespace: `${world.namespace}-other` }, world]),
-    agents: new AgentWatch(
+    agents: new AgentStatusPoller(
       {
         http,
         secureHttp: () => http,
@@ -174,14 +174,14 @@ function depsOf(
     writer: api,
     records: api,
     applied: new AppliedObjects(api),
-    own,
+    uncachedWrites,
     upgrades: new UpgradeTurns(1, () => {}),
     defragSpread: new CronSpread(() => {}),
-    incarnations: new ClusterUidTracker(),
+    clusterUids: new ClusterUidTracker(),
     connections: new ConnectionReconciler({ secrets: api, nowMs }),
     warnings: new Warnings(api, clock),
-    encryption,
-    auth: { reconciler: new AuthReconciler({ secrets: api, open: refuseConnection, nowMs }), encryption },
-    report: { writer: api, events, metrics, own, clusterDomain: CLUSTER_DOMAIN },
+    certificates,
+    auth: { reconciler: new AuthReconciler({ secrets: api, open: refuseConnection, nowMs }), certificates },
+    report: { writer: api, events, metrics, uncachedWrites, clusterDomain: CLUSTER_DOMAIN },
   };
 }

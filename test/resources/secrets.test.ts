@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
-import { agentCommand, etcdCommand } from '../../src/playground/local/container-command-lines.ts';
+import { agentCommandLine, etcdCommandLine } from '../../src/playground/local/container-command-lines.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { aResolvedSpec, aStatefulSetOptions } from './resolved-spec-fixture.ts';
 
@@ -37,7 +37,7 @@ it('a local Pod has no secrets in its arguments, which all users of the machine 
     supervisorMark: '1:2:/state',
     environment: { PATH: '/bin', AWS_SECRET_ACCESS_KEY: PASSWORD },
   };
-  for (const { file, args } of [agentCommand(template, 0, 'uid'), etcdCommand(template, 0)]) {
+  for (const { file, args } of [agentCommandLine(template, 0, 'uid'), etcdCommandLine(template, 0)]) {
     assert.ok(![file, ...args].join(' ').includes(PASSWORD));
   }
 });

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { splitLines } from '../../src/playground/local/agent-log.ts';
 import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
-import { agentCommand } from '../../src/playground/local/container-command-lines.ts';
+import { agentCommandLine } from '../../src/playground/local/container-command-lines.ts';
 import { makeGate } from '../../src/playground/local/pod-runner.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
@@ -146,7 +146,7 @@ test('F16: a second Pod with the same ordinal and a clone of the volume never st
   mkdirSync(join(folder, 'run'));
   const gate = join(folder, 'run', 'etcd.yaml');
   makeGate(gate);
-  const command = agentCommand(template, 1, 'the-pod-that-was');
+  const command = agentCommandLine(template, 1, 'the-pod-that-was');
   const address = `${template.block}.21`;
   const agent = spawn(command.file, command.args, {
     env: {

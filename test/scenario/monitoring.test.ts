@@ -6,7 +6,7 @@ import { ALERTS } from '../../scripts/monitoring/alerts.ts';
 import { SECTIONS } from '../../scripts/monitoring/dashboard-panels.ts';
 import { archiveMetricsOf, NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { parseAgentStatus } from '../../src/model/agent-status.ts';
-import { computeClusterStats } from '../../src/operator/cluster/status/compute-metric-values.ts';
+import { computeMetricValues } from '../../src/operator/cluster/status/compute-metric-values.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { readRestore } from '../../src/resources/read/parse-restore-resource.ts';
@@ -43,7 +43,7 @@ async function readOperatorMetrics(t: TestContext, scenario: Scenario): Promise<
     seen = seen.pod(ordinal, { uid: status.podUid, agent });
   }
   const metrics = createOperatorMetrics(() => 0);
-  const stats = computeClusterStats(seen.observed, seen.plan, seen.status);
+  const stats = computeMetricValues(seen.observed, seen.plan, seen.status);
   const learner = { name: 'demo-3', isLearner: true, serves: false, agentAnswers: true };
   const lastRun = { sizeBytes: 1, durationMs: 1 };
   const times = { createdAtMs: 0, lastSuccessMs: 0, lastVerifiedMs: 0 };

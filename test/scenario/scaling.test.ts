@@ -1,7 +1,7 @@
 /** F25, F41, F42, F46, F48: size changes while an earlier change is in progress, and outages during a change. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
+import type { LocalClusterEvent } from '../../src/playground/local/cluster-event.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants, countCalls } from './support/cluster-invariants.ts';
@@ -32,7 +32,7 @@ for (const when of ['pre-stop-called', 'pre-stop-returned'] as const) {
     await journal.until(when, () => journal.events.some((event) => event.kind === when));
     scenario.local().scale(5);
     await journal.until('every terminating Pod is gone', () => {
-      const count = (kind: ClusterEvent['kind']): number =>
+      const count = (kind: LocalClusterEvent['kind']): number =>
         journal.events.filter((event) => event.kind === kind).length;
       return count('pod-gone') === count('pod-deleting');
     });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readLogTail } from '../../src/adapters/etcd/read-wal-since-snapshot.ts';
+import { readWalSinceSnapshot } from '../../src/adapters/etcd/read-wal-since-snapshot.ts';
 import { formatFormationRecord, parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { parseMarker } from '../../src/model/volume-identity-marker.ts';
 import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
@@ -155,7 +155,7 @@ async function assertKeys(scenario: Scenario, ordinal: number): Promise<void> {
 
 /** Returns whether the current WAL of `ordinal` would crash etcd 3.7. */
 async function isLogOld(scenario: Scenario, ordinal: number): Promise<boolean> {
-  const tail = await readLogTail(pathsOf(scenario.folder).dataOf(ordinal), 7, scenario.t.signal);
+  const tail = await readWalSinceSnapshot(pathsOf(scenario.folder).dataOf(ordinal), 7, scenario.t.signal);
   assert.equal(tail.kind, 'read');
   return tail.lastV2Index !== null;
 }

@@ -10,7 +10,7 @@ import type { MigrationRecord } from '../../src/model/migration/migration-record
 import type { ContainerTermination } from '../../src/model/peer-pod-state.ts';
 import type { FenceRecord } from '../../src/model/recovery-fencing-record.ts';
 import type { RollbackRecord } from '../../src/model/restore-rollback-record.ts';
-import type { RestoreSource } from '../../src/model/restored-data-location.ts';
+import type { RestoredDataLocation } from '../../src/model/restored-data-location.ts';
 import type { Marker } from '../../src/model/volume-identity-marker.ts';
 import type { Agent } from './agent-state.ts';
 import type { DataDir } from './etcd-log.ts';
@@ -79,7 +79,7 @@ export type ApiState = {
   readonly record: FormationRecord | null;
   readonly recordVersion: number;
   /** The other entries of the formation ConfigMap. */
-  readonly restore?: RestoreSource;
+  readonly restore?: RestoredDataLocation;
   readonly dataReturn?: RollbackRecord;
   readonly adoption?: AdoptionRecord;
   readonly hold?: FenceRecord | undefined;

@@ -1,7 +1,7 @@
 /** The simulated Kubernetes API adapter of one agent. */
 import type {
-  ClusterApi,
   DesiredStatefulSet,
+  KubernetesClient,
   SwapOutcome,
 } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
 import type { VersionedRecord } from '../../src/model/cluster-formation-record.ts';
@@ -26,7 +26,7 @@ const TIMED_OUT = unknown(LATE);
 const REFUSED = unknown('the API server refuses connections');
 
 /** Returns the API client of `agent`. A network cut drops requests, and a server that is down refuses connections. */
-export function createClusterApi(world: World, agent: Agent): ClusterApi {
+export function createClusterApi(world: World, agent: Agent): KubernetesClient {
   const read = <T>(signal: AbortSignal, pick: (state: ApiState) => T): Promise<Known<T>> =>
     sendRequest<Known<T>>(
       world,

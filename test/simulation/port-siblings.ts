@@ -1,5 +1,9 @@
 /** The simulated HTTP client with which one agent queries the other agents. */
-import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/observe/peer-agent-http-client.ts';
+import type {
+  AgentAddress,
+  AgentHttp,
+  PeerAgentReport,
+} from '../../src/agent/observe/peer-agent-http-client.ts';
 import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
@@ -12,8 +16,8 @@ import { podOfAddress, type World } from './world.ts';
 const STATUS_MS_MAX = 300;
 const REACH_MS_MAX = 800;
 
-const SILENT: AgentReport = { kind: 'silent' };
-const LATE: AgentReport = { kind: 'silent', late: true };
+const SILENT: PeerAgentReport = { kind: 'silent' };
+const LATE: PeerAgentReport = { kind: 'silent', late: true };
 
 export function createAgentHttp(world: World, agent: Agent): AgentHttp {
   return {
@@ -54,7 +58,7 @@ function siblingAt(world: World, { pod }: Agent, { origin }: AgentAddress): Pod 
     : target;
 }
 
-function reportOf(world: World, target: Pod | undefined | null): AgentReport | undefined {
+function reportOf(world: World, target: Pod | undefined | null): PeerAgentReport | undefined {
   if (target === undefined) {
     return undefined;
   }

@@ -5,9 +5,9 @@ import type { AgentStatus } from '../../src/model/agent-status.ts';
 import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
-import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
+import { ContinuousWriteClient } from '../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
-import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
+import { MemberStateTracker } from '../../src/playground/demo/track-member-states.ts';
 import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 import { addressBlockOf, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
@@ -86,8 +86,8 @@ export function aDemoCluster(size: number, hooks: Hooks = {}): DemoCluster {
 }
 
 /** Returns a watch that has observed `size` serving members. */
-export function aServingWatch(size: number): MemberWatch {
-  const watch = new MemberWatch();
+export function aServingWatch(size: number): MemberStateTracker {
+  const watch = new MemberStateTracker();
   for (let ordinal = 0; ordinal < size; ordinal++) {
     bringUp(watch, ordinal);
   }
@@ -95,7 +95,7 @@ export function aServingWatch(size: number): MemberWatch {
 }
 
 /** Records a new Pod for `ordinal` that replaces any earlier Pod and serves. */
-export function bringUp(watch: MemberWatch, ordinal: number): void {
+export function bringUp(watch: MemberStateTracker, ordinal: number): void {
   const pod = { ordinal, podUid: `uid-${ordinal}-${watch.states.size}` };
   const atMs = 0;
   watch.recordEvent({ ...pod, kind: 'pod-created', atMs });
@@ -187,13 +187,16 @@ function etcdStatus(memberId: EtcdId, leaderId: EtcdId): EtcdStatus {
 }
 
 /** Returns a writer whose puts are acknowledged immediately. Start it with `writer.run(t.signal)`. */
-export function aHappyWriter(watch: MemberWatch): { readonly writer: Writer; readonly ledger: WriteLedger } {
+export function aHappyWriter(watch: MemberStateTracker): {
+  readonly writer: ContinuousWriteClient;
+  readonly ledger: WriteLedger;
+} {
   const api: KeyValueApi = {
     put: async () => ({ kind: 'acknowledged', clusterId: id('c1') }),
     readPage: never,
   };
   const ledger = new WriteLedger(0);
-  const writer = new Writer({
+  const writer = new ContinuousWriteClient({
     api,
     ledger,
     nowMs: () => performance.now(),

@@ -1,12 +1,12 @@
-import type { ClusterApi } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
 import { formatFormationRecord, parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { type Known, known, unknown } from '../../src/model/known-or-unknown-value.ts';
 import type { SiblingPod } from '../../src/model/peer-pod-state.ts';
 import { UID, unformed } from './member-view-fixture.ts';
 
-/** An in-memory Kubernetes API that satisfies the `ClusterApi` contract. */
+/** An in-memory Kubernetes API that satisfies the `KubernetesClient` contract. */
 export type FakeClusterApi = {
-  readonly api: ClusterApi;
+  readonly api: KubernetesClient;
   readonly scale: (replicas: number) => void;
   readonly deleteSet: () => void;
   readonly removeRecord: () => void;
@@ -52,7 +52,7 @@ export function aFakeClusterApi(): FakeClusterApi {
         return undefined;
     }
   };
-  const api: ClusterApi = {
+  const api: KubernetesClient = {
     readStatefulSet: async (signal) => {
       calls.push('readStatefulSet');
       return checkFailure(signal) ?? known({ ...set }, 0);

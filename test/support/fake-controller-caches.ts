@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
-import type { CachedObject, Change } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { CacheChange, CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { ObjectReader } from '../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
@@ -138,7 +138,7 @@ export function createFakeControllerCaches({
     reader,
     type: ETCD_CLUSTER,
     transform: () => null,
-    onChange: (change: Change<null>) => {
+    onChange: (change: CacheChange<null>) => {
       if (change.kind === 'removed') {
         onOwnerGone(change.old);
       }

@@ -9,7 +9,7 @@
 import { once } from 'node:events';
 import type { CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createWorkQueue, type WorkQueue } from '../../src/adapters/controller-runtime/queue/work-queue.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { APPLIED_KINDS } from '../../src/resources/kubernetes-resource-kinds.ts';
@@ -85,7 +85,7 @@ export async function startFakeKubernetes(options: FakeKubernetesOptions): Promi
     read: async () => ({ headers: { authorization: `Bearer ${server.token}` }, tls: { ca: server.ca } }),
   });
   undo.defer(() => transport.close());
-  const reader = createHttpObjectApi({ transport, fieldManager: 'fake-kubernetes' });
+  const reader = createHttpObjectClient({ transport, fieldManager: 'fake-kubernetes' });
   const api = createFakeControllerApi(undo.use(createRealApiClient(server)));
   const held = new Set<string>();
   const facts: FakeKubernetesFact[] = [];
@@ -170,7 +170,7 @@ export async function startFakeKubernetes(options: FakeKubernetesOptions): Promi
 
 /** Deletes the objects of a deleted owner, as the garbage collector does. */
 async function collect(
-  reader: Pick<ReturnType<typeof createHttpObjectApi>, 'list'>,
+  reader: Pick<ReturnType<typeof createHttpObjectClient>, 'list'>,
   api: FakeControllerApi,
   { key, uid }: CachedObject<unknown>,
 ): Promise<void> {

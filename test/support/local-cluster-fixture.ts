@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { AgentLine } from '../../src/playground/local/agent-log.ts';
-import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
+import type { LocalClusterEvent } from '../../src/playground/local/cluster-event.ts';
 import {
   type LocalCluster,
   type LocalClusterOptions,
@@ -33,7 +33,7 @@ export function script(t: TestContext, text: string): string {
 
 /** The events and log lines so far, and a way to wait for more. */
 export type Journal = {
-  readonly events: readonly ClusterEvent[];
+  readonly events: readonly LocalClusterEvent[];
   readonly lines: readonly { readonly ordinal: number; readonly line: AgentLine }[];
   /** Resolves when `condition` is true. The condition is checked after each event and log line. */
   readonly until: (condition: () => boolean) => Promise<void>;
@@ -48,7 +48,7 @@ export async function aLocalCluster(
   t: TestContext,
   options: Partial<LocalClusterOptions> & { readonly etcdPath?: string } = {},
 ): Promise<ObservedCluster> {
-  const events: ClusterEvent[] = [];
+  const events: LocalClusterEvent[] = [];
   const lines: { ordinal: number; line: AgentLine }[] = [];
   const waiting = new Set<() => void>();
   const checkWaiters = (): void => {

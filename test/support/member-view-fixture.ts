@@ -1,6 +1,6 @@
 import { emptyHistory } from '../../src/agent/decide/update-decision-history.ts';
 import type { Stage } from '../../src/model/agent-decision.ts';
-import type { History, Intent, MemberView, Self } from '../../src/model/agent-observed-state.ts';
+import type { DecisionHistory, Intent, MemberView, Self } from '../../src/model/agent-observed-state.ts';
 import type { FormationRecord, VersionedRecord } from '../../src/model/cluster-formation-record.ts';
 import { tokenOf } from '../../src/model/cluster-formation-record.ts';
 import { type Known, known } from '../../src/model/known-or-unknown-value.ts';
@@ -15,7 +15,7 @@ import {
 } from '../../src/model/member-names-and-urls.ts';
 import type { Volume } from '../../src/model/member-volume-state.ts';
 import type { Sibling } from '../../src/model/peer-pod-state.ts';
-import type { RestoreSource } from '../../src/model/restored-data-location.ts';
+import type { RestoredDataLocation } from '../../src/model/restored-data-location.ts';
 import type { Marker } from '../../src/model/volume-identity-marker.ts';
 
 export const NAMES: ClusterNames = {
@@ -107,7 +107,7 @@ export function blocked(): FormationRecord {
 }
 
 /** The source from which the seed fetches its data during a restore. */
-export const RESTORE: RestoreSource = {
+export const RESTORE: RestoredDataLocation = {
   generation: 1,
   url: 'http://10.1.2.3:2384',
   listSha256: 'a'.repeat(64),
@@ -115,7 +115,7 @@ export const RESTORE: RestoreSource = {
 
 export const SEED_TOKEN = tokenOf(unformed(), 1);
 
-export function recorded(record: FormationRecord, restore?: RestoreSource): Known<VersionedRecord> {
+export function recorded(record: FormationRecord, restore?: RestoredDataLocation): Known<VersionedRecord> {
   return known({ record, resourceVersion: '7', ...(restore === undefined ? {} : { restore }) }, NOW_MS);
 }
 
@@ -230,7 +230,7 @@ export function dataVolume(marker: Partial<Marker> = {}, clusterId: EtcdId = CLU
 }
 
 /** Returns the history of a member that has been in `stage` for `waitedMs`. */
-export function aHistory(stage: Stage, waitedMs = 0, fields: Partial<History> = {}): History {
+export function aHistory(stage: Stage, waitedMs = 0, fields: Partial<DecisionHistory> = {}): DecisionHistory {
   return { ...emptyHistory(NOW_MS), stage, stageSinceMs: NOW_MS - waitedMs, ...fields };
 }
 

@@ -5,7 +5,7 @@ import type { AgentStatus, AgentStatusMember } from '../../src/model/agent-statu
 import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { type ClusterPlan, planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
 import { clusterStatus, type StatusSettings } from '../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
+import { evaluateAllConditions } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import type {
   ObservedCluster,
   ObservedPod,
@@ -72,7 +72,7 @@ export class AnObservedCluster {
   }
 
   get status(): EtcdClusterStatus {
-    return clusterStatus(this.observed, this.plan, findingsOf(this.observed, this.plan), SETTINGS);
+    return clusterStatus(this.observed, this.plan, evaluateAllConditions(this.observed, this.plan), SETTINGS);
   }
 
   /** Returns the condition of this type as `STATUS REASON`. */

@@ -1,6 +1,6 @@
 /** Generates the series that Prometheus would scrape from the operator and etcd over a sequence of cluster states. */
 
-import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { UncachedWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { reportClusterState } from '../../src/operator/cluster/status/publish-status-events-metrics.ts';
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/certificate-reconcile-types.ts';
@@ -106,7 +106,7 @@ async function reportOn(
           ({ kind: 'failed', why: 'status writes are not part of this test' }) as never,
       },
       events: { record: () => undefined, run: async () => undefined },
-      own: new OwnWrites(),
+      uncachedWrites: new UncachedWrites(),
       clusterDomain: SETTINGS.clusterDomain,
     },
     { ...observed, ...key, ...rest, nowMs, schedules, takeover },

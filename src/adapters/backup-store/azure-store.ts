@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { DefaultAzureCredential, WorkloadIdentityCredential } from '@azure/identity';
 import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
-import type { BackupStore, StoredObject } from './backup-store.ts';
-import { bucketLister, type KeyRange, prefixedNames } from './bucket-keys.ts';
+import type { BackupStoreClient, StoredObject } from './backup-store.ts';
+import { type BucketKeyRange, bucketLister, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore, withStallTimeout } from './stalled-transfer-timeout.ts';
 import type { AzureSettings } from './store-settings.ts';
@@ -22,12 +22,12 @@ const CONCURRENT_BLOCKS = 2;
 const ATTEMPTS_MAX = 5;
 
 /** Creates a store that is backed by an Azure Blob Storage container. */
-export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX): BackupStore {
+export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX): BackupStoreClient {
   const container = createClient(settings);
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => azureErrorOf(error, settings, name));
   const { encryptionScope } = settings;
-  const store: BackupStore = {
+  const store: BackupStoreClient = {
     // The URL of the client may contain a SAS.
     place: `${endpointOf(settings)}/${settings.container}/${names.keyOf('')}`,
     write: async (name, bytes, abortSignal) => {
@@ -110,7 +110,7 @@ function podIdentity(): DefaultAzureCredential | WorkloadIdentityCredential {
 
 async function* listKeys(
   container: ContainerClient,
-  { prefix, start }: KeyRange,
+  { prefix, start }: BucketKeyRange,
   abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
   const options = { prefix, abortSignal, ...(start === undefined ? {} : { startFrom: start }) };

@@ -17,7 +17,7 @@ export type IncompleteWriteScope = {
   readonly olderThanMs: number;
 };
 
-export type BackupStore = {
+export type BackupStoreClient = {
   /** The location of the store for messages, such as `s3://bucket/path`. */
   readonly place: string;
   /**

@@ -1,4 +1,4 @@
-import type { BackupStore, StoredObject } from './backup-store.ts';
+import type { BackupStoreClient, StoredObject } from './backup-store.ts';
 
 /** Converts between object names and bucket keys. A key is the name prefixed with the configured path. */
 type PrefixedNames = {
@@ -13,14 +13,14 @@ export function prefixedNames(path: string): PrefixedNames {
 }
 
 /** The keys to list. The server may omit the keys up to and including `start`. */
-export type KeyRange = { readonly prefix: string; readonly start: string | undefined };
+export type BucketKeyRange = { readonly prefix: string; readonly start: string | undefined };
 
 /** Builds `BackupStore.list` from a function that lists objects under their bucket keys. */
 export function bucketLister(
   { keyOf, nameOf }: PrefixedNames,
-  listKeys: (range: KeyRange, signal: AbortSignal) => AsyncIterable<StoredObject>,
+  listKeys: (range: BucketKeyRange, signal: AbortSignal) => AsyncIterable<StoredObject>,
   errorOf: (error: unknown, prefix: string) => unknown,
-): BackupStore['list'] {
+): BackupStoreClient['list'] {
   return async function* (prefix, signal, after = '') {
     // Some servers reject a start outside the prefix. Such a start selects either all names or none.
     if (after > prefix && !after.startsWith(prefix)) {

@@ -8,8 +8,8 @@ import {
   Storage,
 } from '@google-cloud/storage';
 import { parseJson } from '../../runtime/parse-json.ts';
-import type { BackupStore, StoredObject } from './backup-store.ts';
-import { bucketLister, type KeyRange, prefixedNames } from './bucket-keys.ts';
+import type { BackupStoreClient, StoredObject } from './backup-store.ts';
+import { type BucketKeyRange, bucketLister, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore } from './stalled-transfer-timeout.ts';
 import { StoreError } from './store-error.ts';
@@ -28,12 +28,12 @@ const CHUNK_BYTES = 8 * 1_024 * 1_024;
 const RETRY_SECONDS_MAX = 120;
 
 /** Creates a store that is backed by a Google Cloud Storage bucket. */
-export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): BackupStore {
+export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): BackupStoreClient {
   const bucket = createClient(settings).bucket(settings.bucket);
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => gcsErrorOf(error, settings, name));
   const mappedUpload = mapErrors((error, name) => gcsErrorOf(error, settings, name, true));
-  const store: BackupStore = {
+  const store: BackupStoreClient = {
     place: `gs://${settings.bucket}/${names.keyOf('')}`,
     write: (name, bytes, signal) =>
       mappedUpload(name, () => {
@@ -104,7 +104,7 @@ function parseCredentials(text: string): object {
 /** Requests each page on demand, because the stream of the library reads ahead. */
 async function* listKeys(
   bucket: Bucket,
-  { prefix, start }: KeyRange,
+  { prefix, start }: BucketKeyRange,
   signal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
   let query: GetFilesOptions | null = { prefix, ...(start === undefined ? {} : { startOffset: start }) };

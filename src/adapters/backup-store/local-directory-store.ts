@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import type { BackupStore, IncompleteWriteScope, StoredObject } from './backup-store.ts';
+import type { BackupStoreClient, IncompleteWriteScope, StoredObject } from './backup-store.ts';
 import { StoreError, type StoreErrorCode } from './store-error.ts';
 import { mapErrors, type StoreErrorMapping } from './translate-sdk-error.ts';
 
@@ -23,7 +23,7 @@ const FOLDER_MODE = 0o750;
 const FILE_MODE = 0o640;
 
 /** Creates a store that is backed by a directory, such as a mounted volume. */
-export function createFolderStore(folder: string, hardLink: typeof link = link): BackupStore {
+export function createLocalDirectoryStore(folder: string, hardLink: typeof link = link): BackupStoreClient {
   const mapped = mapErrors(storeErrorOf);
   const pathOf = (name: string): string => join(folder, ...safeSegments(name));
   return {

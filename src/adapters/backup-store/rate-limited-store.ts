@@ -1,9 +1,9 @@
 import { pause } from '../../runtime/abort-signals.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import type { BackupStore } from './backup-store.ts';
+import type { BackupStoreClient } from './backup-store.ts';
 
 /** Wraps a store to limit uploads and downloads to `bytesPerSecond`. The limit also slows down the data source. */
-export function rateLimitedStore(store: BackupStore, bytesPerSecond: number): BackupStore {
+export function rateLimitedStore(store: BackupStoreClient, bytesPerSecond: number): BackupStoreClient {
   return {
     place: store.place,
     write: (name, bytes, signal) => store.write(name, throttle(bytes, bytesPerSecond, signal), signal),

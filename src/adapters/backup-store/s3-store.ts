@@ -13,8 +13,8 @@ import {
   paginateListObjectsV2,
   S3Client,
 } from '@aws-sdk/client-s3';
-import type { BackupStore, StoredObject } from './backup-store.ts';
-import { bucketLister, type KeyRange, prefixedNames } from './bucket-keys.ts';
+import type { BackupStoreClient, StoredObject } from './backup-store.ts';
+import { type BucketKeyRange, bucketLister, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { s3ErrorOf, statusOf } from './s3-error.ts';
 import { type S3ObjectLocation, S3Uploader } from './s3-upload.ts';
@@ -26,7 +26,7 @@ const CONNECT_MS_MAX = 5_000;
 const ATTEMPTS_MAX = 5;
 
 /** Creates a store that is backed by a bucket in S3 or in an S3-compatible service. */
-export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): BackupStore {
+export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): BackupStoreClient {
   const client = createClient(settings, idleMsMax);
   const { bucket: Bucket } = settings;
   const names = prefixedNames(settings.path);
@@ -139,7 +139,7 @@ function createClient(settings: S3Settings, idleMsMax: number): S3Client {
 async function* listKeys(
   client: S3Client,
   Bucket: string,
-  { prefix, start }: KeyRange,
+  { prefix, start }: BucketKeyRange,
   abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
   const input = { Bucket, Prefix: prefix, StartAfter: start };

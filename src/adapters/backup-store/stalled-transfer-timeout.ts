@@ -1,13 +1,13 @@
 /** Adds a timeout to the calls of a store whose client library has no idle timeout. */
 
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import type { BackupStore } from './backup-store.ts';
+import type { BackupStoreClient } from './backup-store.ts';
 import { StoreError } from './store-error.ts';
 
 /** This allows for several retries in the library, and for a block of 8 MiB on a link of 0.3 Mbit/s. */
 const IDLE_PERIODS = 4;
 
-export function stallGuardedStore(store: BackupStore, idleMs: number): BackupStore {
+export function stallGuardedStore(store: BackupStoreClient, idleMs: number): BackupStoreClient {
   const limitMs = IDLE_PERIODS * idleMs;
   const guarded = <T>(name: string, work: (guard: Guard) => Promise<T>): Promise<T> =>
     withStallTimeout(limitMs, `${store.place}${name}`, work);

@@ -12,7 +12,7 @@ class NeedsTlsError extends Error {
  * Returns the cluster ID of the data. Agents authenticate only with certificates, so a cluster without TLS could never
  * use data that has authentication enabled.
  */
-export async function inspectData(
+export async function checkRestoredDataDirectory(
   dataDirectory: string,
   isSecure: boolean,
   signal: AbortSignal,

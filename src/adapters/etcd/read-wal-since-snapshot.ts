@@ -23,7 +23,7 @@ const SNAPSHOT_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/;
  * snapshot that has both a WAL record and a file; since 3.7, at the newest record (`recoverSnapshot`). Reads only the
  * segments that it needs. Returns `unknown` instead of throwing if the WAL is unreadable. Safe while etcd is running.
  */
-export async function readLogTail(
+export async function readWalSinceSnapshot(
   dataDirectory: string,
   minor: number,
   signal: AbortSignal,

@@ -23,7 +23,7 @@ export type BootStatusApi = { read(signal: AbortSignal): Promise<BootStatus> };
 const METRICS_TIMEOUT_MS = 500;
 
 /** Creates a reader for the etcd with this metrics listener and peer port. */
-export function createBootStatusApi(
+export function createStartupStatusReader(
   http: HttpClient,
   peers: PeerHttp,
   metricsUrl: string,

@@ -36,7 +36,7 @@ const OBJECT_BYTES_MAX = 8 * 1024 * 1024;
 const PAGE_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Creates an HTTP client for the Kubernetes API: reads, server-side apply, and create and update for small objects. */
-export function createHttpObjectApi(
+export function createHttpObjectClient(
   options: HttpObjectApiOptions,
 ): ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner & PodEvictor {
   const { transport } = options;

@@ -34,7 +34,7 @@ export type LeafStep =
   | { readonly kind: 'rest'; readonly againAtMs: number };
 
 /** Decides whether a certificate must be reissued. */
-export function planLeaf({ nowMs, stored, request, isRotated, periodMs }: LeafView): LeafStep {
+export function planCertificateRenewal({ nowMs, stored, request, isRotated, periodMs }: LeafView): LeafStep {
   if (stored === null) {
     return { kind: 'issue', why: 'Missing' };
   }

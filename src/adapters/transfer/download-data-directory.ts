@@ -29,7 +29,7 @@ type DataSource = {
   readonly listSha256?: string;
 };
 
-export type FetchDataOptions = {
+export type DownloadOptions = {
   readonly identity: TlsMaterial | undefined;
   /** Returns a sentence with a remedy if there is not enough free disk space for `bytes`, and otherwise undefined. */
   readonly checkFreeSpace: (bytes: number) => Promise<string | undefined>;
@@ -41,10 +41,10 @@ export type FetchDataOptions = {
  * not enough free space, writes nothing and resolves to the explanation.
  * @throws Error if the download fails
  */
-export async function fetchData(
+export async function downloadDataDirectory(
   source: DataSource,
   directory: string,
-  options: FetchDataOptions,
+  options: DownloadOptions,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   // Delete anything left by an interrupted download, because it uses space that this download needs.
@@ -82,7 +82,7 @@ export async function fetchData(
 async function sendRequest(
   { url }: DataSource,
   path: string,
-  { identity, idleMsMax = IDLE_MS_MAX }: FetchDataOptions,
+  { identity, idleMsMax = IDLE_MS_MAX }: DownloadOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const tls = identity === undefined ? {} : tlsOf(identity);

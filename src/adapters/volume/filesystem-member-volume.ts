@@ -25,7 +25,7 @@ import {
   readStoredPeers,
 } from '../etcd/read-offline-cluster-metadata.ts';
 import { readWal } from '../etcd/read-wal-member-identity.ts';
-import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
+import { readWalSinceSnapshot } from '../etcd/read-wal-since-snapshot.ts';
 import { openWalAppender } from '../etcd/wal-appender.ts';
 import { findUnmanagedData, readUnmanagedLogEnd, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
 import {
@@ -33,8 +33,8 @@ import {
   findInterruptedSnapshots,
   installSnapshot,
 } from './interrupted-snapshots.ts';
-import { type CopyReader, createCopyReader, type QuarantinedCopy } from './list-quarantined-data.ts';
-import { measureSpace, orIfMissing } from './measure-disk-usage.ts';
+import { type CopyReader, createQuarantineLister, type QuarantinedCopy } from './list-quarantined-data.ts';
+import { measureDiskUsage, orIfMissing } from './measure-disk-usage.ts';
 import { type VolumeStore, VolumeUnwritableError } from './member-volume-interface.ts';
 import {
   dataDirectoryOf,
@@ -57,15 +57,15 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
   const markerPath = join(root, MARKER_FILE);
   const databasePath = join(dataDirectoryOf(root), 'member/snap/db');
   const measure = async (): Promise<VolumeSpace> => {
-    const space = await measureSpace(root, databasePath, requestedBytes);
+    const space = await measureDiskUsage(root, databasePath, requestedBytes);
     const walBacklog = space.databaseBytes === 0 ? undefined : await readWalBacklog(dataDirectoryOf(root));
     return walBacklog === undefined ? space : { ...space, walBacklog };
   };
-  const copies = createCopyReader(join(root, QUARANTINE));
+  const copies = createQuarantineLister(join(root, QUARANTINE));
   return {
     read: (signal) => readVolume(root, markerPath, copies, measure, signal),
     measure: () => measure().catch(() => undefined),
-    readLog: (minor, signal) => readLogTail(dataDirectoryOf(root), minor, signal),
+    readLog: (minor, signal) => readWalSinceSnapshot(dataDirectoryOf(root), minor, signal),
     readLastEntry: (signal, place) =>
       place === undefined
         ? readLastEntry(dataDirectoryOf(root), signal)

@@ -28,7 +28,7 @@ export type CopyReader = {
 };
 
 /** Creates a reader that caches each copy by name. A quarantined copy never changes. */
-export function createCopyReader(quarantine: string): CopyReader {
+export function createQuarantineLister(quarantine: string): CopyReader {
   const cache = new Map<string, QuarantinedCopy>();
   return {
     list: async (signal) => {

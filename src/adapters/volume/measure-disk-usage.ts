@@ -13,7 +13,7 @@ const GROWN_SHARE_MIN = 3 / 4;
  * Measures the disk usage of the volume at `root`. The requested size, `requestedBytes`, may not be enforced: an
  * emptyDir shares its node's file system. Usage is therefore summed file by file.
  */
-export async function measureSpace(
+export async function measureDiskUsage(
   root: string,
   databasePath: string,
   requestedBytes: number | undefined,

@@ -15,15 +15,15 @@ import type { AgentConfig } from '../config.ts';
 import type { Rules } from '../decide/decision-functions.ts';
 import { effectiveOptionsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { markerOf } from '../decide/startup/volume-data-ownership.ts';
-import type { ClusterApi, SwapOutcome } from '../kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient, SwapOutcome } from '../kubernetes/kubernetes-client-interface.ts';
 import type { HashComparison } from '../observe/hash-comparison.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import { etcdTlsOf } from '../tls/tls-settings.ts';
 import type { ActionResult } from './action-result.ts';
-import { type ChangeVolumeDeps, changeVolume } from './apply-volume-decision.ts';
+import { applyVolumeDecision, type VolumeDecisionDeps } from './apply-volume-decision.ts';
 import type { MembershipCalls } from './membership-calls.ts';
 
-export type PerformDeps = ChangeVolumeDeps & {
+export type ApplyDecisionDeps = VolumeDecisionDeps & {
   readonly rules: Pick<Rules, 'isOutdated'>;
   readonly clock: Clock;
   readonly config: AgentConfig;
@@ -34,7 +34,7 @@ export type PerformDeps = ChangeVolumeDeps & {
   readonly membershipCalls: MembershipCalls;
   readonly maintenance: MaintenanceApi;
   readonly hashes: Pick<HashComparison, 'start'>;
-  readonly api: ClusterApi;
+  readonly api: KubernetesClient;
   readonly certificates: Pick<MemberCertificates, 'recordLoadedCas'>;
 };
 
@@ -42,14 +42,14 @@ export type PerformDeps = ChangeVolumeDeps & {
  * Applies one decision, with at most one mutating call. The agent does not rely on the outcome of a membership call;
  * the next view shows what actually happened.
  */
-export async function perform(
-  deps: PerformDeps,
+export async function applyDecision(
+  deps: ApplyDecisionDeps,
   view: MemberView,
   decision: Decision,
   signal: AbortSignal,
 ): Promise<ActionResult> {
   try {
-    return checkOutdated(deps, view) ?? (await applyDecision(deps, view, decision, signal));
+    return checkOutdated(deps, view) ?? (await dispatchDecision(deps, view, decision, signal));
   } catch (error) {
     const why = errorText(error);
     return error instanceof VolumeUnwritableError
@@ -58,13 +58,16 @@ export async function perform(
   }
 }
 
-function checkOutdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): ActionResult | undefined {
+function checkOutdated(
+  { rules, clock }: ApplyDecisionDeps,
+  { askedAtMs }: MemberView,
+): ActionResult | undefined {
   const nowMs = clock.nowMs();
   return rules.isOutdated(askedAtMs, nowMs) ? { kind: 'outdated', ageMs: nowMs - askedAtMs } : undefined;
 }
 
-async function applyDecision(
-  deps: PerformDeps,
+async function dispatchDecision(
+  deps: ApplyDecisionDeps,
   view: MemberView,
   decision: Decision,
   signal: AbortSignal,
@@ -84,7 +87,7 @@ async function applyDecision(
     case 'install-snapshot':
     case 'commit-removal':
     case 'delete-temporary-files':
-      return changeVolume(deps, decision, signal);
+      return applyVolumeDecision(deps, decision, signal);
     case 'stop-etcd':
       await deps.stopEtcd();
       return { kind: 'done' };
@@ -161,7 +164,7 @@ type StartDecision = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'sta
 
 /** Starts etcd by answering the gate. First marks the volume as used, because the member may vote from then on. */
 async function answerGate(
-  deps: PerformDeps,
+  deps: ApplyDecisionDeps,
   view: MemberView,
   decision: StartDecision | DecisionOf<'test-start'>,
 ): Promise<ActionResult> {
@@ -235,7 +238,7 @@ type MembershipDecision =
   | DecisionOf<'hand-over'>;
 
 async function changeMembership(
-  deps: PerformDeps,
+  deps: ApplyDecisionDeps,
   decision: MembershipDecision,
   signal: AbortSignal,
 ): Promise<ActionResult> {
@@ -256,7 +259,7 @@ async function changeMembership(
 }
 
 function sendMembershipCall(
-  deps: PerformDeps,
+  deps: ApplyDecisionDeps,
   decision: MembershipDecision,
   signal: AbortSignal,
 ): Promise<ChangeOutcome> {

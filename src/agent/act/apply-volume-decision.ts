@@ -1,17 +1,20 @@
 import { join } from 'node:path';
-import { type FetchDataOptions, fetchData } from '../../adapters/transfer/download-data-directory.ts';
+import {
+  type DownloadOptions,
+  downloadDataDirectory,
+} from '../../adapters/transfer/download-data-directory.ts';
 import { FETCHED_PLACE } from '../../adapters/volume/find-unmanaged-etcd-data.ts';
 import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
 import type { DecisionOf } from '../../model/agent-decision.ts';
 import { assertNever } from '../../model/assert-never.ts';
-import type { RestoreSource } from '../../model/restored-data-location.ts';
+import type { RestoredDataLocation } from '../../model/restored-data-location.ts';
 import type { Log } from '../../runtime/logger.ts';
 import type { ActionResult } from './action-result.ts';
 
-export type ChangeVolumeDeps = {
+export type VolumeDecisionDeps = {
   readonly volume: VolumeStore;
   /** Downloads the files of a restored cluster to the volume. The download succeeds only if it is complete. */
-  readonly fetchRestored: (source: RestoreSource, signal: AbortSignal) => Promise<FetchRestoredResult>;
+  readonly fetchRestored: (source: RestoredDataLocation, signal: AbortSignal) => Promise<FetchRestoredResult>;
   readonly logger: Log;
 };
 
@@ -31,8 +34,8 @@ type VolumeDecision = DecisionOf<
  * Applies a decision that changes the contents of the volume.
  * @throws {VolumeUnwritableError}
  */
-export async function changeVolume(
-  deps: ChangeVolumeDeps,
+export async function applyVolumeDecision(
+  deps: VolumeDecisionDeps,
   decision: VolumeDecision,
   signal: AbortSignal,
 ): Promise<ActionResult> {
@@ -80,8 +83,8 @@ export async function changeVolume(
 }
 
 async function installRestoredData(
-  { fetchRestored, volume, logger }: ChangeVolumeDeps,
-  source: RestoreSource,
+  { fetchRestored, volume, logger }: VolumeDecisionDeps,
+  source: RestoredDataLocation,
   signal: AbortSignal,
 ): Promise<ActionResult> {
   const fetched = await fetchRestored(source, signal);
@@ -94,7 +97,7 @@ async function installRestoredData(
 }
 
 /** `volume` is the mount path of the volume. */
-type FetchOptions = FetchDataOptions & { readonly volume: string };
+type FetchOptions = DownloadOptions & { readonly volume: string };
 
 type FetchRestoredResult =
   /** All files match the file list and are flushed to disk. */
@@ -107,10 +110,10 @@ type FetchRestoredResult =
  * @throws Error if the download fails. The next call starts from the beginning, with the source recorded at that time.
  */
 export async function fetchRestored(
-  source: RestoreSource,
+  source: RestoredDataLocation,
   { volume, ...options }: FetchOptions,
   signal: AbortSignal,
 ): Promise<FetchRestoredResult> {
-  const why = await fetchData(source, join(volume, FETCHED_PLACE), options, signal);
+  const why = await downloadDataDirectory(source, join(volume, FETCHED_PLACE), options, signal);
   return why === undefined ? { kind: 'fetched', place: FETCHED_PLACE } : { kind: 'no-room', why };
 }

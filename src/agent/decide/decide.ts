@@ -33,7 +33,7 @@ import { guardVersion, waitForPreparation } from './migration/join-source.ts';
 import { decideAbort } from './migration/leave-source.ts';
 import { decideRestoreRollback } from './restore/restore-rollback.ts';
 import { stopForRestore } from './restore/switch-to-restored-data.ts';
-import { decideRunning } from './running/decide-while-etcd-runs.ts';
+import { decideWhileEtcdRuns } from './running/decide-while-etcd-runs.ts';
 import { decideSickDisk } from './running/move-slow-leader.ts';
 import { decideForming, decideUnformed } from './startup/form-new-cluster.ts';
 import { decideJoining } from './startup/join-existing-cluster.ts';
@@ -49,7 +49,7 @@ export function decide(view: MemberView): Decision {
     return stop;
   }
   if (etcd.kind === 'running') {
-    return decideRunning(view, etcd);
+    return decideWhileEtcdRuns(view, etcd);
   }
   if (volume.kind === 'unreadable') {
     return waitForVolume(view.self, volume);

@@ -1,7 +1,7 @@
 import { CONFIRMED_KINDS, type Decision, isSameDecision } from '../../model/agent-decision.ts';
 import { decide } from './decide.ts';
 import { decideLeave } from './leave/decide-prestop-action.ts';
-import { planObservation } from './plan-next-queries.ts';
+import { planNextQueries } from './plan-next-queries.ts';
 import { updateHistory } from './update-decision-history.ts';
 
 /**
@@ -59,9 +59,9 @@ function isUnannounced(decision: Decision): boolean {
 export const RULES = {
   decide,
   decideLeave,
-  planObservation,
+  planNextQueries,
   handlingOf,
-  remember: updateHistory,
+  updateHistory,
   isOutdated,
 } as const;
 

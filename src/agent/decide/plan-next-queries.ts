@@ -61,7 +61,7 @@ const NOTHING: ObservationPlan = {
  * Returns what to query, based on the local facts in `view` (volume, etcd, WAL, history) and its last query results. If
  * `confirming` is set, everything that a destructive decision depends on is queried again.
  */
-export function planObservation(view: MemberView, confirming: boolean): ObservationPlan {
+export function planNextQueries(view: MemberView, confirming: boolean): ObservationPlan {
   switch (view.etcd.kind) {
     case 'absent':
     case 'gate-unusable':

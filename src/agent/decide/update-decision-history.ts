@@ -1,5 +1,9 @@
 import type { Decision } from '../../model/agent-decision.ts';
-import { type History, isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
+import {
+  type DecisionHistory,
+  isLocalEtcdLeader,
+  type MemberView,
+} from '../../model/agent-observed-state.ts';
 import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
@@ -9,7 +13,7 @@ import { damageOf, testStartAfter } from './startup/handle-failed-etcd-starts.ts
 import { isFirstStartAfter } from './startup/wait-while-etcd-starts.ts';
 
 /** Returns the history of an agent that has just started. */
-export function emptyHistory(nowMs: number): History {
+export function emptyHistory(nowMs: number): DecisionHistory {
   return {
     stage: 'gated',
     stageSinceMs: nowMs,
@@ -30,7 +34,7 @@ export function emptyHistory(nowMs: number): History {
 }
 
 /** Returns the history after `decision` was made for `view`. */
-export function updateHistory(view: MemberView, decision: Decision): History {
+export function updateHistory(view: MemberView, decision: Decision): DecisionHistory {
   const { history } = view;
   return {
     stage: decision.stage,
@@ -59,7 +63,7 @@ export function updateHistory(view: MemberView, decision: Decision): History {
 }
 
 /** Returns the history after the action of `decision` has succeeded. */
-export function recordSuccess(history: History, decision: Decision): History {
+export function recordSuccess(history: DecisionHistory, decision: Decision): DecisionHistory {
   return decision.kind === 'defragment' && decision.compactRevision !== undefined
     ? {
         ...history,
@@ -73,7 +77,7 @@ export function recordFailure(
   { history, etcd, nowMs }: MemberView,
   decision: Decision,
   why: string,
-): History {
+): DecisionHistory {
   if (decision.kind !== 'defragment' || etcd.kind !== 'running') {
     return history;
   }
@@ -86,7 +90,7 @@ export function recordFailure(
   };
 }
 
-function unhashedStart(view: MemberView, decision: Decision): History['unhashedStart'] {
+function unhashedStart(view: MemberView, decision: Decision): DecisionHistory['unhashedStart'] {
   const { etcd, history, voters } = view;
   if (etcd.kind === 'at-gate') {
     return decision.kind === 'resume' && startsWithoutHashes(view) ? { membershipKey: undefined } : null;

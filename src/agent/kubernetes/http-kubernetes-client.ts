@@ -11,7 +11,7 @@ import { type Known, known, unknown } from '../../model/known-or-unknown-value.t
 import type { SiblingPod } from '../../model/peer-pod-state.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import { type ApiCallsDeps, createApiCaller } from './api-server-requests.ts';
-import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from './kubernetes-client-interface.ts';
+import type { DesiredStatefulSet, KubernetesClient, SwapOutcome } from './kubernetes-client-interface.ts';
 
 type HttpClusterApiOptions = ApiCallsDeps & {
   readonly namespace: string;
@@ -75,8 +75,8 @@ const podSchema = schemaFor<Pod>()(
 /** Messages of admission webhooks can be of any length. */
 const REJECTION_CHARS_MAX = 300;
 
-/** Implements `ClusterApi` with direct HTTP requests, because a Kubernetes client needs too much memory (ADR 0007). */
-export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi {
+/** Implements `KubernetesClient` with direct HTTP requests, because a Kubernetes client needs too much memory (ADR 0007). */
+export function createHttpKubernetesClient(options: HttpClusterApiOptions): KubernetesClient {
   const base = `/api/v1/namespaces/${options.namespace}`;
   const setPath = `/apis/apps/v1/namespaces/${options.namespace}/statefulsets/${options.statefulSet}`;
   const recordPath = `${base}/configmaps/${options.recordConfigMap}`;

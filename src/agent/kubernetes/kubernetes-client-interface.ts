@@ -22,7 +22,7 @@ export type SwapOutcome =
   | { readonly kind: 'unknown'; readonly why: string };
 
 /** Any result may be unknown. An unknown result never means that the object does not exist. */
-export type ClusterApi = {
+export type KubernetesClient = {
   readStatefulSet(signal: AbortSignal): Promise<Known<DesiredStatefulSet>>;
   readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>>;
   swapRecord(record: FormationRecord, resourceVersion: string, signal: AbortSignal): Promise<SwapOutcome>;
@@ -31,4 +31,4 @@ export type ClusterApi = {
   isNamespaceDeleting(signal: AbortSignal): Promise<Known<boolean | 'denied'>>;
 };
 
-export type ClusterReads = Omit<ClusterApi, 'swapRecord' | 'isNamespaceDeleting'>;
+export type ClusterReads = Omit<KubernetesClient, 'swapRecord' | 'isNamespaceDeleting'>;

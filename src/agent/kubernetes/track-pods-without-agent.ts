@@ -3,19 +3,19 @@
 import { type ClusterNames, clientUrlOf, ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import { lacksAgent } from '../../model/peer-pod-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import type { ClusterApi } from './kubernetes-client-interface.ts';
+import type { KubernetesClient } from './kubernetes-client-interface.ts';
 
 /** A settled member stops reading Pods, so it does not see their replacements. A joining member reads them constantly. */
 const REMEMBER_MS = 30_000;
 
 /** Returns the API to use instead of `api`, and a function that recognizes the client URLs of such Pods. */
 export function trackPodsWithoutAgent(
-  api: ClusterApi,
+  api: KubernetesClient,
   names: ClusterNames,
   clock: Pick<Clock, 'nowMs'>,
-): { readonly api: ClusterApi; readonly hasUrl: (clientUrl: string) => boolean } {
+): { readonly api: KubernetesClient; readonly hasUrl: (clientUrl: string) => boolean } {
   const untilMs = new Map<string, number>();
-  const readPod: ClusterApi['readPod'] = async (name, signal) => {
+  const readPod: KubernetesClient['readPod'] = async (name, signal) => {
     const pod = await api.readPod(name, signal);
     const ordinal = ordinalOfPodName(names.cluster, name);
     if (pod.known && ordinal !== undefined) {

@@ -14,21 +14,21 @@ import type { MembershipCalls } from '../act/membership-calls.ts';
 import type { Rules } from '../decide/decision-functions.ts';
 import { leaveBudgetMs, memberListSources, staysInCluster } from '../decide/leave/decide-prestop-action.ts';
 import type { LeaveRequests, LeaveVerdict, LeaveView } from '../decide/leave/prestop-decision-types.ts';
-import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
 import {
   statusesOfVoters,
   surveyVoters,
   type VotersSurveyDeps,
 } from '../observe/query-voters-for-membership.ts';
-import { readIntent } from '../observe/read-desired-state.ts';
+import { readDesiredState } from '../observe/read-desired-state.ts';
 
 export type LeaveDeps = VotersSurveyDeps & {
   readonly rules: Pick<Rules, 'decideLeave' | 'isOutdated'>;
   readonly self: Self;
   readonly clock: Clock;
   readonly logger: Log;
-  readonly api: ClusterApi;
+  readonly api: KubernetesClient;
   readonly etcd: LocalEtcdProbe;
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
@@ -48,7 +48,7 @@ const POLL_MS_MAX = 100;
 const RETRY_AFTER_REJECTION_MS = 500;
 
 /** Runs the preStop hook: removes the member permanently, transfers leadership, or stays. Returns the verdict. */
-export async function leave(deps: LeaveDeps, signal: AbortSignal): Promise<LeaveVerdict> {
+export async function runPreStopHook(deps: LeaveDeps, signal: AbortSignal): Promise<LeaveVerdict> {
   const budgetMs = leaveBudgetMs(deps.graceMs);
   return deps.clock.bounded(budgetMs, signal, (bounded) => leaveWithin(deps, budgetMs, bounded));
 }
@@ -143,7 +143,7 @@ async function tryRecordRemoval(deps: LeaveDeps, memberId: EtcdId): Promise<void
 
 async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSignal): Promise<LeaveView> {
   // Query both in parallel, so that an unresponsive API does not make the voters' responses too old to act on.
-  const pendingIntent = readIntent(deps, signal);
+  const pendingIntent = readDesiredState(deps, signal);
   const migration = deps.lastMigration?.();
   const [intent, observed, namespace] = await Promise.all([
     pendingIntent,

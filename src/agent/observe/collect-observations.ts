@@ -1,6 +1,6 @@
 import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
 import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
-import type { History, MemberView, Self } from '../../model/agent-observed-state.ts';
+import type { DecisionHistory, MemberView, Self } from '../../model/agent-observed-state.ts';
 import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
 import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
 import type { LocalEtcd } from '../../model/local-etcd-state.ts';
@@ -21,15 +21,15 @@ import { migrationOf } from '../decide/migration/join-source.ts';
 import type { ObservationPlan } from '../decide/plan-next-queries.ts';
 import { mayReuseApiAnswers } from '../decide/plan-next-queries.ts';
 import { mayHaveLostAllData } from '../decide/startup/replace-lost-ephemeral-cluster.ts';
-import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import type { OwnNameDeps } from './host-name-resolver.ts';
 import { resolveOwnName } from './host-name-resolver.ts';
 import type { LocalEtcdProbe } from './local-etcd-probe.ts';
 import { EtcdPerformanceMonitor } from './performance-monitor.ts';
-import { type SiblingSurveyDeps, surveySiblings } from './query-other-pods.ts';
+import { queryOtherPods, type SiblingSurveyDeps } from './query-other-pods.ts';
 import { statusesOfVoters, surveyVoters, type VotersSurveyDeps } from './query-voters-for-membership.ts';
-import { readIntent } from './read-desired-state.ts';
+import { readDesiredState } from './read-desired-state.ts';
 import { RecentApiAnswers } from './recent-api-answers.ts';
 import type { SourceMonitorDeps } from './source-monitor.ts';
 import { SourceMonitor } from './source-monitor.ts';
@@ -39,14 +39,14 @@ export type ObserverDeps = VotersSurveyDeps &
   SourceMonitorDeps &
   OwnNameDeps &
   SiblingSurveyDeps & {
-    readonly rules: Pick<Rules, 'planObservation'>;
+    readonly rules: Pick<Rules, 'planNextQueries'>;
     readonly clock: Clock;
     readonly self: Self;
     readonly config: Pick<AgentConfig, 'clusterUid' | 'formCommand'>;
     readonly volume: VolumeStore;
     readonly certificates: Pick<MemberCertificates, 'refresh'>;
     readonly etcd: LocalEtcdProbe;
-    readonly api: ClusterApi;
+    readonly api: KubernetesClient;
     readonly etcdPace: EtcdPerformanceApi;
   };
 
@@ -98,11 +98,11 @@ export class Observer {
   }
 
   /** Observes everything that the next decision needs. If `confirming`, reuses nothing from earlier observations. */
-  async observe(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
+  async observe(history: DecisionHistory, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
     const { rules, clock } = this.#deps;
     const local = await this.#observeLocal(history, confirming, signal);
     const { voters, logEnd } = this.#last ?? local;
-    const needed = rules.planObservation(
+    const needed = rules.planNextQueries(
       { ...local, voters, ...(logEnd === undefined ? {} : { logEnd }) },
       confirming,
     );
@@ -141,7 +141,11 @@ export class Observer {
   }
 
   /** Observes the local state. While etcd waits at the gate, only this agent changes that state. */
-  async #observeLocal(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
+  async #observeLocal(
+    history: DecisionHistory,
+    confirming: boolean,
+    signal: AbortSignal,
+  ): Promise<MemberView> {
     const etcd = await this.#deps.etcd.observe(signal);
     const volume = await this.#readVolume(etcd, signal);
     const certificates = await this.#deps.certificates.refresh(signal);
@@ -161,7 +165,7 @@ export class Observer {
       queries.brief ? clock.bounded(shortTimeoutMs, viewSignal, run) : run(viewSignal);
     const [intent, record] = queries.api
       ? await query(SHORT_API_TIMEOUT_MS, (scope) =>
-          Promise.all([readIntent({ ...this.#deps, api: this.#api }, scope), this.#readRecord(scope)]),
+          Promise.all([readDesiredState({ ...this.#deps, api: this.#api }, scope), this.#readRecord(scope)]),
         )
       : [NOT_QUERIED, this.#formed];
     const known = { ...local, intent, record, applied: this.#applied() };
@@ -189,7 +193,7 @@ export class Observer {
   }
 
   #localView(
-    history: History,
+    history: DecisionHistory,
     certificates: CertificatesFinding,
     volume: Volume,
     etcd: LocalEtcd,
@@ -286,7 +290,7 @@ export class Observer {
     }
     ordinals.delete(view.self.ordinal);
     const { siblings: agents, siblingPods: pods, reach } = queries;
-    return surveySiblings(
+    return queryOtherPods(
       { ...this.#deps, api: this.#otherPods },
       { ordinals: [...ordinals], pods, agents, reach },
       signal,

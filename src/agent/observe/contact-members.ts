@@ -15,7 +15,7 @@ type ContactDeps = {
 /** The contact of a member that was not dialed. `silent` prevents any decision that depends on contacts. */
 const NOT_DIALED: PeerContact = { kind: 'silent' };
 
-export async function contactAll(
+export async function contactMembers(
   deps: ContactDeps,
   members: readonly Member[],
   dial: boolean,

@@ -1,4 +1,4 @@
-import { hashVerdictOf } from '../../adapters/etcd/compare-member-hashes.ts';
+import { compareMemberHashes } from '../../adapters/etcd/compare-member-hashes.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { DecisionOf } from '../../model/agent-decision.ts';
 import type { HashCheck } from '../../model/agent-observed-state.ts';
@@ -181,7 +181,7 @@ async function compareAt(
   }
 
   const hasAdvanced = revision === CURRENT_REVISION && new Set(known.map((each) => each.revision)).size > 1;
-  const verdict = hasAdvanced ? 'unknown' : hashVerdictOf(known);
+  const verdict = hasAdvanced ? 'unknown' : compareMemberHashes(known);
   const hashOf = (url: string): number | undefined => known.find((each) => each.url === url)?.hash;
   return verdict === 'unequal' ? findOutlier(clientUrls, (a, b) => hashOf(a) !== hashOf(b)) : { verdict };
 }

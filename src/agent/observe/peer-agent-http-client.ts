@@ -28,13 +28,13 @@ export type AgentReportStatus = Pick<
 };
 
 /** An agent's response. `late` means that the request timed out, which does not prove that the agent is absent. */
-export type AgentReport =
+export type PeerAgentReport =
   | { readonly kind: 'answers'; readonly status: AgentReportStatus }
   | { readonly kind: 'silent'; readonly late?: true };
 
 /** A client for the agents in the other Pods. */
 export type AgentHttp = {
-  status(address: AgentAddress, signal: AbortSignal): Promise<AgentReport>;
+  status(address: AgentAddress, signal: AbortSignal): Promise<PeerAgentReport>;
   /** Checks whether the agent at `address` can connect to the peer port of `ordinal`. */
   canReach(address: AgentAddress, ordinal: number, signal: AbortSignal): Promise<boolean>;
 };

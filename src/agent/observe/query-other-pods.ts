@@ -3,12 +3,12 @@ import { etcdIdOfHex } from '../../model/member.ts';
 import { type ClusterNames, hostOf, memberNameOf } from '../../model/member-names-and-urls.ts';
 import type { Sibling, SiblingAgent, SiblingPod } from '../../model/peer-pod-state.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
 import type { TlsSettings } from '../tls/tls-settings.ts';
 import type { AgentAddress, AgentHttp, AgentReportStatus } from './peer-agent-http-client.ts';
 
 export type SiblingSurveyDeps = {
-  readonly api: Pick<ClusterApi, 'readPod'>;
+  readonly api: Pick<KubernetesClient, 'readPod'>;
   readonly agents: AgentHttp;
   readonly names: ClusterNames;
   readonly agentPort: number;
@@ -25,7 +25,7 @@ export type SiblingQuery = {
 };
 
 /** Queries the Kubernetes API and the other agents about the other Pods of the StatefulSet. */
-export async function surveySiblings(
+export async function queryOtherPods(
   deps: SiblingSurveyDeps,
   query: SiblingQuery,
   signal: AbortSignal,

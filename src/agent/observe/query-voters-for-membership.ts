@@ -10,7 +10,7 @@ import { type MigrationRecord, trustedSourceUrls } from '../../model/migration/m
 import { withSourceMembers } from '../../model/migration/source-members.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { contactAll } from './contact-members.ts';
+import { contactMembers } from './contact-members.ts';
 import type { AddressBook } from './host-name-resolver.ts';
 
 export type VotersSurveyDeps = {
@@ -61,7 +61,7 @@ export async function surveyVoters(
   return {
     kind: 'linearizable',
     clusterId,
-    members: await contactAll(deps, members, query.contacts, signal),
+    members: await contactMembers(deps, members, query.contacts, signal),
     leader: leaderAmong(members, statuses),
     observedAtMs: deps.clock.nowMs(),
   };
@@ -205,7 +205,12 @@ async function localReport(
       continue;
     }
     if (isTrusted(answer.value, query)) {
-      const members = await contactAll(deps, markSource(deps, query, answer.value.members), false, signal);
+      const members = await contactMembers(
+        deps,
+        markSource(deps, query, answer.value.members),
+        false,
+        signal,
+      );
       return { kind: 'local-list', clusterId: answer.value.clusterId, members, why };
     }
     foreign ??= { kind: 'foreign', clusterId: answer.value.clusterId, from: peerUrl };

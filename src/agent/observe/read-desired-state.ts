@@ -3,10 +3,10 @@ import { type Known, known, unknown } from '../../model/known-or-unknown-value.t
 import { memberNameOf } from '../../model/member-names-and-urls.ts';
 import type { SiblingPod } from '../../model/peer-pod-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
 
 type ReadIntentDeps = {
-  readonly api: Pick<ClusterApi, 'readStatefulSet' | 'readPod'>;
+  readonly api: Pick<KubernetesClient, 'readStatefulSet' | 'readPod'>;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly self: Self;
 };
@@ -14,7 +14,7 @@ type ReadIntentDeps = {
 /**
  * Reads this member's desired state from Kubernetes: the size of the StatefulSet, and whether its Pod is being deleted.
  */
-export async function readIntent(
+export async function readDesiredState(
   { api, clock, self }: ReadIntentDeps,
   signal: AbortSignal,
 ): Promise<Known<Intent>> {

@@ -1,6 +1,6 @@
 import type { Known } from '../../model/known-or-unknown-value.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import type { ClusterApi, ClusterReads } from '../kubernetes/kubernetes-client-interface.ts';
+import type { ClusterReads, KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
 
 /** Half of the age at which a view is outdated, which leaves the other half for the remaining queries. */
 const AGE_MS_MAX = 2_000;
@@ -38,11 +38,11 @@ export class RecentApiAnswers implements ClusterReads {
     this.#entries.clear();
   }
 
-  readStatefulSet(signal: AbortSignal): ReturnType<ClusterApi['readStatefulSet']> {
+  readStatefulSet(signal: AbortSignal): ReturnType<KubernetesClient['readStatefulSet']> {
     return this.#read('set', () => this.#api.readStatefulSet(signal));
   }
 
-  readRecord(signal: AbortSignal): ReturnType<ClusterApi['readRecord']> {
+  readRecord(signal: AbortSignal): ReturnType<KubernetesClient['readRecord']> {
     return this.#read(
       'record',
       () => this.#api.readRecord(signal),
@@ -50,7 +50,7 @@ export class RecentApiAnswers implements ClusterReads {
     );
   }
 
-  readPod(name: string, signal: AbortSignal): ReturnType<ClusterApi['readPod']> {
+  readPod(name: string, signal: AbortSignal): ReturnType<KubernetesClient['readPod']> {
     return this.#read(
       `pod ${name}`,
       () => this.#api.readPod(name, signal),

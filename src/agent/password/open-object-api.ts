@@ -2,7 +2,7 @@
 
 import { dirname } from 'node:path';
 import { type ApiTransport, createExchange } from '../../adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../adapters/kube/http-object-client.ts';
 import { nodeHttpSender } from '../../adapters/kube/node-http-sender.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
@@ -10,7 +10,7 @@ import { createHttpClient } from '../../runtime/http-client.ts';
 type ApiConfig = { readonly apiUrl: string; readonly apiTokenFile?: string | undefined };
 
 export function openObjectApi({ apiUrl, apiTokenFile = '' }: ApiConfig): {
-  readonly api: ReturnType<typeof createHttpObjectApi>;
+  readonly api: ReturnType<typeof createHttpObjectClient>;
   readonly transport: ApiTransport;
 } {
   const http = createHttpClient();
@@ -20,5 +20,5 @@ export function openObjectApi({ apiUrl, apiTokenFile = '' }: ApiConfig): {
     stream: async () => ({ kind: 'unknown', why: 'the agent does not support watches' }),
     close: () => http.close(),
   };
-  return { api: createHttpObjectApi({ transport, fieldManager: 'quorate-agent' }), transport };
+  return { api: createHttpObjectClient({ transport, fieldManager: 'quorate-agent' }), transport };
 }

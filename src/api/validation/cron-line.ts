@@ -1,5 +1,5 @@
 /** Parses the cron expressions that users write, and translates them into the syntax that a CronJob accepts. */
-import { timeSpanMs } from '../parse-duration.ts';
+import { parseDurationMs } from '../parse-duration.ts';
 
 type Field = {
   readonly min: number;
@@ -68,7 +68,7 @@ export function parseCronLine(text: string): CronSchedule {
   const [, timeZone, rest = ''] = /^ *(?:(?:CRON_)?TZ=(\S+) +)?(.*?) *$/is.exec(text) ?? [];
   const line = rest.toLowerCase();
   if (line.startsWith('@every')) {
-    const minutes = Math.ceil(timeSpanMs(line) / 60_000);
+    const minutes = Math.ceil(parseDurationMs(line) / 60_000);
     return {
       timeZone,
       line: `@every ${minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`}`,

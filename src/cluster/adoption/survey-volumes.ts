@@ -29,7 +29,7 @@ export type Survey = {
   readonly text: string;
 };
 
-export function surveyOf(observed: ObservedCluster): Survey {
+export function surveyVolumes(observed: ObservedCluster): Survey {
   const found: FoundVolume[] = [];
   const unreported: string[] = [];
   const unreadable: string[] = [];

@@ -24,7 +24,7 @@ export type Change = ChangeNotes & {
 /** What the archive has learned apart from the watch. */
 export type ChangeNotes = {
   /** The leases that this segment mentions for the first time, or that may have been granted again. */
-  readonly leases: readonly Lease[];
+  readonly leases: readonly StoredLease[];
   /** Leases that were gone when the segment was stored. Later changes of the segment can still use them. */
   readonly endedLeases?: readonly bigint[];
   /** If set, all leases but these were gone when the segment was stored. */
@@ -34,7 +34,7 @@ export type ChangeNotes = {
 };
 
 /** A TTL of 0 is unknown. */
-export type Lease = { readonly id: bigint; readonly ttlSeconds: bigint };
+export type StoredLease = { readonly id: bigint; readonly ttlSeconds: bigint };
 
 /** Returns a key as a string for use in a Map. */
 export function keyTextOf(key: Uint8Array): string {
@@ -178,7 +178,7 @@ function checkHeader(message: Uint8Array, clusterId: EtcdId): void {
 
 function decodeChange(message: Uint8Array): Change {
   const events: WatchedEvent[] = [];
-  const leases: Lease[] = [];
+  const leases: StoredLease[] = [];
   const endedLeases: bigint[] = [];
   const others = new Map<number, bigint | Uint8Array>();
   for (const [number, value] of fieldsOf(message)) {

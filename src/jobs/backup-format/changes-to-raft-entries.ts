@@ -1,6 +1,6 @@
 import { encodeMessage, type WrittenField } from '../../adapters/etcd/protobuf-writer.ts';
 import type { WatchedEvent } from '../../adapters/etcd/watch-changes-api.ts';
-import type { Lease } from './change-segment-codec.ts';
+import type { StoredLease } from './change-segment-codec.ts';
 
 /** Fields of `etcdserverpb.InternalRaftRequest` (3.5 to 3.7). */
 const TXN = 6;
@@ -41,7 +41,7 @@ export function eventsRequestOf(events: readonly WatchedEvent[]): Uint8Array {
 }
 
 /** etcd rejects the grant of an existing lease when it applies the entry, which is harmless. */
-export function grantRequestOf({ id, ttlSeconds }: Lease): Uint8Array {
+export function grantRequestOf({ id, ttlSeconds }: StoredLease): Uint8Array {
   return requestOf(LEASE_GRANT, [
     [1, ttlSeconds],
     [2, id],

@@ -11,7 +11,7 @@
  */
 
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { splitStreamIntoParts } from '../../runtime/stream-parts.ts';
@@ -117,7 +117,7 @@ type SingleKey = {
 export type BackupKey = SingleKey & { readonly earlier: readonly SingleKey[] };
 
 /** A store, and the key of its objects. Without a key, objects are stored unencrypted. */
-export type KeyedStore = { readonly store: BackupStore; readonly key: BackupKey | undefined };
+export type KeyedStore = { readonly store: BackupStoreClient; readonly key: BackupKey | undefined };
 
 const ID_CHARS = 16;
 

@@ -1,6 +1,6 @@
 /** The entry point of a backup Job, which takes one backup, reports its progress, and applies the retention policy. */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
@@ -26,11 +26,11 @@ import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { KeyedStore } from '../backup-format/encryption.ts';
-import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
+import { connectToEtcdCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { isPermanent, problemOf } from '../job-runtime/job-errors.ts';
 import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
 import { backupFolderOf, ownerOf, reportCatalog } from '../job-runtime/report-stored-backups.ts';
-import { type Environment, openJobStatus } from '../job-runtime/status-writer.ts';
+import { type JobEnvironment, openJobStatus } from '../job-runtime/status-writer.ts';
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
 import { ClusterSync } from './sync-cluster-with-store.ts';
@@ -38,7 +38,7 @@ import { takeCatalogedBackup } from './take-backup.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -94,7 +94,7 @@ export async function runBackupJob(
  * their status, and the name must keep meaning the same data. After its `ttl`, a name is free again.
  */
 export async function findEarlierResult(
-  store: BackupStore,
+  store: BackupStoreClient,
   config: BackupJobConfig,
   nowMs: number,
   signal: AbortSignal,
@@ -126,7 +126,7 @@ export async function backUp(
 ): Promise<BackupManifest> {
   const { store, key, onProgress } = deps;
   const { backup, schedule } = config;
-  using cluster = await openCluster(config);
+  using cluster = await connectToEtcdCluster(config);
   let member = '';
   return await takeCatalogedBackup(
     {
@@ -155,7 +155,7 @@ export async function backUp(
 
 /** Applies the retention policy and deletes interrupted uploads. Returns why expired backups remain, if any do. */
 export async function cleanUp(
-  store: BackupStore,
+  store: BackupStoreClient,
   config: BackupJobConfig,
   cache: ManifestCache,
   logger: Logger,

@@ -3,7 +3,7 @@
  * which makes it a backup.
  */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { StoreError, type StoreErrorCode } from '../../adapters/backup-store/store-error.ts';
 import { SnapshotRevisionScanner } from '../../adapters/etcd/snapshot-revision.ts';
 import { ignoring } from '../../backup-catalog/catalog-errors.ts';
@@ -82,7 +82,7 @@ const LOST_RESPONSE_CODES: readonly StoreErrorCode[] = ['STORE_OBJECT_EXISTS', '
 
 /** Stores `bytes` as `name`, and reads the object back to verify it. @throws StoredDifferentlyError, StoreError */
 export async function storeAndVerify(
-  store: BackupStore,
+  store: BackupStoreClient,
   name: string,
   bytes: ByteStream,
   signal: AbortSignal,
@@ -118,7 +118,11 @@ export async function storeAndVerify(
 /**
  * Reads an object back, and returns its size and hash. Otherwise, a faulty upload would go unnoticed until a restore.
  */
-async function measureObject(store: BackupStore, name: string, signal: AbortSignal): Promise<StreamDigest> {
+async function measureObject(
+  store: BackupStoreClient,
+  name: string,
+  signal: AbortSignal,
+): Promise<StreamDigest> {
   const readBack = Promise.withResolvers<StreamDigest>();
   for await (const _ of measureStream(await store.read(name, signal), readBack.resolve)) {
     signal.throwIfAborted();

@@ -12,7 +12,7 @@ import {
   type ChangeNotes,
   encodeEvents,
   keyTextOf,
-  type Lease,
+  type StoredLease,
   withNotes,
 } from '../backup-format/change-segment-codec.ts';
 
@@ -274,7 +274,7 @@ const COLLECTING_SHARE = 0.5;
 const LATE_COLLECTING_SHARE = 0.25;
 
 type OpenNotes = {
-  leases: Lease[];
+  leases: StoredLease[];
   endedLeases: bigint[];
   liveLeases?: readonly bigint[];
   hash?: NonNullable<Change['hash']>;

@@ -2,7 +2,7 @@
  * Keeps restores and listings short while an archive runs: takes interim snapshots by the volume of changes, thins them
  * out, and updates the index. All of this runs in the background, and a failure never interrupts the archive.
  */
-import type { History } from '../../backup-catalog/backup-revision-history.ts';
+import type { RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
 import { isUsable, keyIdOf, purposeOf } from '../../backup-catalog/backup-revision-history.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
@@ -17,7 +17,7 @@ export type UpkeepDeps = {
   readonly keyId: string | null;
   readonly takeSnapshot: () => Promise<BackupManifest>;
   /** Thins out the interim snapshots, updates the index, and returns the archive's history. */
-  readonly tidy: () => Promise<History | undefined>;
+  readonly tidy: () => Promise<RevisionHistory | undefined>;
   readonly areInterimSnapshotsPaused: () => boolean;
   readonly onFailure: (why: string) => void;
   readonly volumeBytesMin?: number | undefined;
@@ -47,7 +47,7 @@ export class ArchiveUpkeep {
   #untidySegments = Infinity;
   #wake = Promise.withResolvers<void>();
 
-  constructor(deps: UpkeepDeps, history: History) {
+  constructor(deps: UpkeepDeps, history: RevisionHistory) {
     this.#deps = deps;
     // The listing has no uncompressed sizes, so earlier segments count only by their revisions.
     this.#weights = history.segments.map((segment) => ({ last: segment.last, bytes: weightOf(segment, 0) }));
@@ -98,7 +98,7 @@ export class ArchiveUpkeep {
   }
 
   /** A scheduled backup shortens the replay as well as an interim snapshot does. */
-  #observe(history: History | undefined): void {
+  #observe(history: RevisionHistory | undefined): void {
     const snapshots = history?.snapshots.filter(isUsable) ?? [];
     const newest = snapshots.findLast((each) => keyIdOf(each) === this.#deps.keyId);
     this.#interimCount = snapshots.filter((each) => purposeOf(each) === 'Interim').length;

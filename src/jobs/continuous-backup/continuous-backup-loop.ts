@@ -6,7 +6,7 @@
 import { StoreError } from '../../adapters/backup-store/store-error.ts';
 import { CompactedError } from '../../adapters/etcd/watch-changes-api.ts';
 import { folderOf, historyIdOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
-import { type History, newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
+import { newestRevisionOf, type RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
@@ -29,7 +29,7 @@ import type { OpenSegment } from './annotate-segments.ts';
 import { ArchiveUpkeep, type UpkeepDeps } from './archive-upkeep.ts';
 import { type ComparedMember, continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
 import { readChanges } from './read-stored-changes.ts';
-import { type FollowDeps, followChanges, RevisionMissingError } from './watch-etcd-changes.ts';
+import { type FollowDeps, RevisionMissingError, watchEtcdChanges } from './watch-etcd-changes.ts';
 
 type ArchiveDeps = Pick<
   TakeBackupDeps,
@@ -60,11 +60,11 @@ export type ArchiveNotification =
   | {
       readonly kind: 'follows';
       readonly member: ComparedMember;
-      readonly history: History;
+      readonly history: RevisionHistory;
       readonly from: bigint;
     }
   /** What the store held at `atMs`. */
-  | { readonly kind: 'listed'; readonly histories: readonly History[]; readonly atMs: number }
+  | { readonly kind: 'listed'; readonly histories: readonly RevisionHistory[]; readonly atMs: number }
   /** The archive continues, but restores and listings can become slow. */
   | { readonly kind: 'upkeep-failed'; readonly why: string }
   /** Every change up to this time is stored. */
@@ -86,7 +86,7 @@ const LAST_WRITE_MS = 20_000;
 const FULL_STORE_PAUSE_MS = 24 * 3_600_000;
 
 /** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */
-export async function archiveCluster(
+export async function runContinuousBackupLoop(
   given: ArchiveDeps,
   cluster: Archive['cluster'],
   signal: AbortSignal,
@@ -129,7 +129,7 @@ function followWithUpkeep(
   const { cluster, onNotification } = deps;
   const onFailure = (why: string): void => onNotification({ kind: 'upkeep-failed', why });
   return withAbortScope(signal, async (scope, stop) => {
-    const tidy = async (): Promise<History | undefined> => {
+    const tidy = async (): Promise<RevisionHistory | undefined> => {
       const owner = { uid: cluster.uid, clusterId: member.clusterId, schedule: cluster.schedule ?? '' };
       // Without a policy, this only thins out the interim snapshots and updates the indexes.
       const { refused } = await pruneBackups(deps.store, folderOf(cluster), owner, {}, deps.wallMs(), scope);
@@ -161,7 +161,7 @@ function followWithUpkeep(
       upkeep.onStored(await storeSegment(deps, history, segment, signal), segment.bytes);
     const running = upkeep.run(scope);
     try {
-      await followChanges({ ...deps, store }, member.clientUrl, from + 1n, signal);
+      await watchEtcdChanges({ ...deps, store }, member.clientUrl, from + 1n, signal);
     } finally {
       stop();
       await running;
@@ -247,7 +247,7 @@ async function guardQuota(
   }
 }
 
-function snapshotReasonOf(continued: History | undefined, timeline: number): string {
+function snapshotReasonOf(continued: RevisionHistory | undefined, timeline: number): string {
   if (continued !== undefined) {
     return 'the continuous backup cannot resume where it stopped: the encryption key has changed, or etcd has compacted the last stored revision';
   }
@@ -283,7 +283,7 @@ function isPermanentStoreError(error: unknown): boolean {
  */
 async function storeSegment(
   deps: Archive,
-  { folder, id, clusterId }: History,
+  { folder, id, clusterId }: RevisionHistory,
   open: OpenSegment,
   signal: AbortSignal,
 ): Promise<Segment> {

@@ -7,7 +7,7 @@ import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/watch-changes-api.ts';
 import { CompactedError } from '../../adapters/etcd/watch-changes-api.ts';
 import type {
-  History,
+  RevisionHistory,
   StoredSnapshot,
   UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
@@ -41,7 +41,7 @@ export type ComparedMember = {
 
 type Continuity = {
   /** The newest history of this cluster ID, unless the cluster has diverged from it. */
-  readonly history: History | undefined;
+  readonly history: RevisionHistory | undefined;
   /** The timeline that new objects belong to. */
   readonly timeline: number;
   /** The revision after which the archive can resume, or undefined if the archive needs a new snapshot. */
@@ -61,7 +61,7 @@ export function readContinuedHistory(
   folder: string,
   { clusterId, status }: ComparedMember,
   signal: AbortSignal,
-): Promise<History | undefined> {
+): Promise<RevisionHistory | undefined> {
   return readEndOfHistory(store, folder, { clusterId, revision: status.revision ?? 0n }, signal);
 }
 
@@ -71,7 +71,7 @@ export function readContinuedHistory(
  */
 export async function continuityOf(
   deps: ContinuityDeps,
-  history: History | undefined,
+  history: RevisionHistory | undefined,
   { clientUrl, clusterId }: ComparedMember,
   signal: AbortSignal,
 ): Promise<Continuity> {
@@ -104,7 +104,7 @@ export async function continuityOf(
  * same key.
  */
 function resumePointOf(
-  history: History,
+  history: RevisionHistory,
   keyId: string | null,
   verifiedEnd: bigint | undefined,
   hashes: ReadonlyMap<StoredSnapshot, Comparison>,

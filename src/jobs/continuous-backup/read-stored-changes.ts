@@ -1,4 +1,4 @@
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { mayDecrypt } from '../../backup-catalog/backup-revision-history.ts';
 import { BackupKeyError } from '../../backup-catalog/catalog-errors.ts';
 import { chainOf } from '../../backup-catalog/restorable-ranges.ts';
@@ -43,7 +43,7 @@ export async function* readChanges(
 
 /** Yields the stored objects of a chain, a limited number at a time. */
 async function* objectsOf(
-  store: BackupStore,
+  store: BackupStoreClient,
   segments: readonly Segment[],
   from: bigint,
   signal: AbortSignal,
@@ -132,7 +132,7 @@ type Prefetched = readonly Uint8Array[] | undefined;
  * object, a large object, or one that failed to download.
  */
 export async function* readAhead<T extends { readonly name: string }>(
-  store: Pick<BackupStore, 'read'>,
+  store: Pick<BackupStoreClient, 'read'>,
   objects: readonly T[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly [T, Prefetched], void, undefined> {
@@ -152,7 +152,7 @@ export async function* readAhead<T extends { readonly name: string }>(
 }
 
 async function readIfSmall(
-  store: Pick<BackupStore, 'read'>,
+  store: Pick<BackupStoreClient, 'read'>,
   name: string,
   signal: AbortSignal,
 ): Promise<Prefetched> {

@@ -23,14 +23,14 @@ import { createBoundedServer } from '../../runtime/http-server-with-limits.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { ClusterSync } from '../backup/sync-cluster-with-store.ts';
 import { keyIdsOf } from '../backup-format/encryption.ts';
-import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
+import { connectToEtcdCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Secrets } from '../job-runtime/open-job-store.ts';
 import { type OpenedStore, openJobStore, readSecrets } from '../job-runtime/open-job-store.ts';
 import { catalogStatusOf } from '../job-runtime/report-stored-backups.ts';
-import type { Environment, JobStatus } from '../job-runtime/status-writer.ts';
+import type { JobEnvironment, JobStatus } from '../job-runtime/status-writer.ts';
 import { openJobStatus, readBackupStatus } from '../job-runtime/status-writer.ts';
 import type { ArchiveNotification } from './continuous-backup-loop.ts';
-import { archiveCluster } from './continuous-backup-loop.ts';
+import { runContinuousBackupLoop } from './continuous-backup-loop.ts';
 import type { ArchiveState } from './continuous-backup-state.ts';
 import {
   applyArchiveNotification,
@@ -49,8 +49,8 @@ const SERVER_LIMITS = { connections: 16 };
 const RETRY_MS = 30_000;
 
 /** Runs until `signal` fires. Retries after every error, so that the status and metrics keep reporting the cause. */
-export async function runArchive(
-  environment: Environment,
+export async function runContinuousBackupPod(
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -111,13 +111,13 @@ async function archiveUntilSecretsChange(
       return syncing;
     },
   };
-  using cluster = await openCluster(config);
+  using cluster = await connectToEtcdCluster(config);
   using _watch = setInterval(() => {
     if (haveSecretsChanged(config, secrets)) {
       changed.abort();
     }
   }, ARCHIVE_REPORT_MS);
-  await archiveCluster(
+  await runContinuousBackupLoop(
     {
       ...cluster,
       store: opened.store,

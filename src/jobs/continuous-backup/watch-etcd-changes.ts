@@ -27,7 +27,7 @@ export class RevisionMissingError extends Error {
 const STALLED_MS = 60_000;
 
 /** Stores every revision from `first` on until `signal` fires. Received changes are stored before it returns or throws. */
-export function followChanges(
+export function watchEtcdChanges(
   deps: FollowDeps,
   clientUrl: string,
   first: bigint,

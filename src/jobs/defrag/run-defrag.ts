@@ -17,8 +17,8 @@ import { pause } from '../../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { queryVoters, urlOf } from '../backup/query-snapshot-candidates.ts';
-import { type ClusterAccess, openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
-import { type Environment, openJobApi } from '../job-runtime/status-writer.ts';
+import { type ClusterAccess, connectToEtcdCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
+import { type JobEnvironment, openJobApi } from '../job-runtime/status-writer.ts';
 import { replacePod } from './replace-pod.ts';
 
 /** A member recovers within this time from a leadership transfer or a defragmentation. */
@@ -32,13 +32,13 @@ class DefragDelayedError extends Error {
 
 /** Runs the Job. @throws DefragDelayedError if some member is unavailable for 30 minutes */
 export async function runDefrag(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   const config = parseDefragJobConfig(environment[DEFRAG_CONFIG_VARIABLE] ?? '');
   const { cluster, namespace, members } = config;
-  using access = await openCluster({ cluster: { name: cluster }, backup: { namespace }, members });
+  using access = await connectToEtcdCluster({ cluster: { name: cluster }, backup: { namespace }, members });
   const http = createHttpClient();
   await using connection = openJobApi(environment);
   await new DefragRun({ config, access, http, api: connection.apiOf('quorate-defrag'), logger })

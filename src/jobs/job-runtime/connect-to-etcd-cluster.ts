@@ -41,7 +41,7 @@ export type ClusterAddress = {
   readonly members: BackupJobConfig['members'];
 };
 
-export async function openCluster(config: ClusterAddress): Promise<ClusterAccess> {
+export async function connectToEtcdCluster(config: ClusterAddress): Promise<ClusterAccess> {
   const names = namesOf(config);
   const { dialsTls, source } = config.members;
   const resolver = await openResolver(names);

@@ -7,9 +7,9 @@ import {
   predecessorOf,
 } from '../../backup-catalog/backup-history-lineage.ts';
 import { folderOf } from '../../backup-catalog/backup-names.ts';
-import { type History, isUsable } from '../../backup-catalog/backup-revision-history.ts';
+import { isUsable, type RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
 import { type ManifestCache, readCatalog } from '../../backup-catalog/list-stored-backups.ts';
-import { summaryOf } from '../../backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../backup-catalog/summarize-stored-backups.ts';
 import {
   BACKUP_CONFIG_VARIABLE,
   type BackupJobConfig,
@@ -20,7 +20,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { type KeyedStore, keyIdsOf } from '../backup-format/encryption.ts';
 import { openJobStore } from './open-job-store.ts';
-import { type Environment, type JobStatus, openJobStatus } from './status-writer.ts';
+import { type JobEnvironment, type JobStatus, openJobStatus } from './status-writer.ts';
 
 /** These limits keep the status below 50 KB. */
 const HISTORIES_MAX = 8;
@@ -28,7 +28,7 @@ const ENTRIES_MAX = 20;
 
 type Listing = {
   readonly location: string;
-  readonly histories: readonly History[];
+  readonly histories: readonly RevisionHistory[];
   /** When the listing started. */
   readonly atMs: number;
   /** The keys that a restore of this EtcdBackup has. */
@@ -52,9 +52,11 @@ export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: L
       : { lastBackupTime: timestampOf(newest.takenAtMs > atMs ? newest.storedAtMs : newest.takenAtMs) }),
     ...(predecessor === undefined ? {} : { predecessor }),
     ...(retentionError === undefined ? {} : { retentionError }),
-    histories: summaryOf(histories, ENTRIES_MAX, keyIds && { keyIds, schedule: backup.name }).filter(
-      ({ id }, index) => index < HISTORIES_MAX || id === predecessor,
-    ),
+    histories: summarizeStoredBackups(
+      histories,
+      ENTRIES_MAX,
+      keyIds && { keyIds, schedule: backup.name },
+    ).filter(({ id }, index) => index < HISTORIES_MAX || id === predecessor),
   };
 }
 
@@ -83,7 +85,7 @@ export async function reportCatalog(
 
 /** Checks a new or changed schedule by reading its Secrets and listing its store. Writes nothing to the store. */
 export async function runStoreCheck(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 /** Connects a Job to the API server, so that the Job can read and write the status of its object. */
 
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
 import type { ObjectName, ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
@@ -87,20 +87,20 @@ export type JobStatus = AsyncDisposable & {
   readonly writerOf: (backup: BackupJobConfig['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;
 };
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type JobEnvironment = Readonly<Record<string, string | undefined>>;
 
 /** Connects to the API server as the Pod's ServiceAccount. `apiOf` returns a client that writes as this field manager. */
 export function openJobApi(
-  environment: Environment,
-): AsyncDisposable & { readonly apiOf: (fieldManager: string) => ReturnType<typeof createHttpObjectApi> } {
+  environment: JobEnvironment,
+): AsyncDisposable & { readonly apiOf: (fieldManager: string) => ReturnType<typeof createHttpObjectClient> } {
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
   return {
-    apiOf: (fieldManager) => createHttpObjectApi({ transport, fieldManager }),
+    apiOf: (fieldManager) => createHttpObjectClient({ transport, fieldManager }),
     [Symbol.asyncDispose]: () => transport.close(),
   };
 }
 
-export function openJobStatus(environment: Environment, logger: Logger): JobStatus {
+export function openJobStatus(environment: JobEnvironment, logger: Logger): JobStatus {
   const { apiOf, ...connection } = openJobApi(environment);
   return {
     ...connection,

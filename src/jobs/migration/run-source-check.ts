@@ -32,7 +32,7 @@ import { createHttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { TLS_FILES, type TlsMaterial } from '../../runtime/tls-material.ts';
 import { openResolver } from '../job-runtime/connect-to-etcd-cluster.ts';
-import type { Environment } from '../job-runtime/status-writer.ts';
+import type { JobEnvironment } from '../job-runtime/status-writer.ts';
 import { findSourceCa } from './find-source-ca.ts';
 
 /** The first attempt also opens connections and authenticates, which can exceed the timeouts on a busy node. */
@@ -41,7 +41,7 @@ const TIMEOUT_MS = 5_000;
 const CERTIFICATE_MS = 3_600_000;
 
 export async function runSourceCheck(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {

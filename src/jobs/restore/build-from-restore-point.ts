@@ -12,7 +12,7 @@ import { NoBackupError } from '../../backup-catalog/catalog-errors.ts';
 import { estimateHighestRevision } from '../../backup-catalog/estimate-highest-revision.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
-import { isSameSelection, type RestoreSelection } from '../../model/restore-progress-record.ts';
+import { isSameSelection, type RecordedSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { readChanges } from '../continuous-backup/read-stored-changes.ts';
@@ -20,7 +20,7 @@ import type { BuildDataDeps, BuildDataOptions, BuiltDatabase } from './build-dat
 import { buildData } from './build-data-directory.ts';
 import type { SnapshotRules } from './build-from-snapshot-file.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
-import { planSource, resolveBackupPath } from './choose-snapshot-and-changes.ts';
+import { chooseSnapshotAndChanges, resolveBackupPath } from './choose-snapshot-and-changes.ts';
 import type { Replay } from './replay-changes.ts';
 
 type BuildSelectedDeps = BuildDataDeps &
@@ -28,9 +28,9 @@ type BuildSelectedDeps = BuildDataDeps &
     /** If set, a named file without a manifest is restored as the snapshot of another tool. */
     readonly snapshot?: SnapshotRules | undefined;
     /** What an earlier attempt of this restore selected. */
-    readonly pinned?: RestoreSelection | undefined;
+    readonly pinned?: RecordedSelection | undefined;
     /** Records the selection. Called before a backup is downloaded. */
-    readonly onSelected?: (selection: RestoreSelection) => Promise<void>;
+    readonly onSelected?: (selection: RecordedSelection) => Promise<void>;
     /** The directory with the backups of earlier clusters that had the name of the restored cluster. */
     readonly targetFolder?: string | undefined;
   };
@@ -38,7 +38,7 @@ type BuildSelectedDeps = BuildDataDeps &
 export type BuiltData = BuiltDatabase & {
   /** The manifest of the snapshot that was used. Undefined for the snapshot of another tool. */
   readonly manifest: BackupManifest | undefined;
-  readonly selection?: RestoreSelection;
+  readonly selection?: RecordedSelection;
   /** The revision floor that was applied, if the store has raised it. */
   readonly revisionFloor?: number;
   /** Set if two members had different keys at the last backup that compared them. */
@@ -51,7 +51,7 @@ export type BuiltData = BuiltDatabase & {
 const SNAPSHOT_ERRORS = ['BACKUP_UNFIT', 'BACKUP_DAMAGED', 'SNAPSHOT_UNUSABLE', 'STORE_OBJECT_MISSING'];
 
 /** Builds the data from a named backup, or from a restore point that the catalog resolves. */
-export async function buildSelectedData(
+export async function buildFromRestorePoint(
   deps: BuildSelectedDeps,
   requested: BackupPick,
   options: BuildDataOptions,
@@ -63,7 +63,12 @@ export async function buildSelectedData(
   if (pick.kind === 'named') {
     return buildNamed(deps, { ...pick, name: pinned?.snapshot ?? pick.name }, options, workFolder, signal);
   }
-  const { history, revision, isExact, routes, remark } = await planSource(deps, pick, Date.now(), signal);
+  const { history, revision, isExact, routes, remark } = await chooseSnapshotAndChanges(
+    deps,
+    pick,
+    Date.now(),
+    signal,
+  );
   const snapshot = routes[0]?.snapshot.manifest.stored.name ?? '';
   const selection = pinned ?? { history: history.id, snapshot, revision: Number(revision) };
   await deps.onSelected?.(selection);
@@ -171,8 +176,8 @@ async function buildNamed(
 /** Other tools overwrite their files, so a name can mean other data in a later attempt. */
 async function confirmSelection(
   { pinned, onSelected }: BuildSelectedDeps,
-  found: RestoreSelection,
-): Promise<RestoreSelection> {
+  found: RecordedSelection,
+): Promise<RecordedSelection> {
   if (pinned !== undefined && !isSameSelection(pinned, found)) {
     throw new NoBackupError(
       `${found.snapshot} was replaced while the restore ran: it had revision ${pinned.revision}, and now has revision ${found.revision}`,

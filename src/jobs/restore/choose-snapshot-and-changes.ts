@@ -1,10 +1,10 @@
 /** Reads from the store what the selection of a restore point needs. */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { BACKUP_EXTENSIONS } from '../../backup-catalog/backup-names.ts';
-import type { History } from '../../backup-catalog/backup-revision-history.ts';
+import type { RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
 import { NoBackupError, PointMissingError } from '../../backup-catalog/catalog-errors.ts';
-import { locateTime, runsAt } from '../../backup-catalog/find-revision-at-time.ts';
+import { findRevisionAtTime, runsAt } from '../../backup-catalog/find-revision-at-time.ts';
 import { isBackupObject } from '../../backup-catalog/list-histories.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { expandRun } from '../../backup-catalog/segment-runs.ts';
@@ -14,7 +14,7 @@ import {
   type RestorePoint,
   selectRestorePoint,
 } from '../../backup-catalog/select-restore-point.ts';
-import type { RestoreSelection } from '../../model/restore-progress-record.ts';
+import type { RecordedSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { type KeyedStore, keyIdsOf } from '../backup-format/encryption.ts';
 import { readChanges } from '../continuous-backup/read-stored-changes.ts';
@@ -26,13 +26,13 @@ export type RestoreSourcePlan = RestorePoint & {
 
 type SourceDeps = KeyedStore & {
   /** What an earlier attempt of this restore selected. */
-  readonly pinned?: RestoreSelection | undefined;
+  readonly pinned?: RecordedSelection | undefined;
 };
 
 type FolderPick = Extract<BackupPick, { readonly kind: 'newest' }>;
 
 /** @throws NoBackupError, HistoryAmbiguousError, PointMissingError, BackupKeyError, StoreError */
-export async function planSource(
+export async function chooseSnapshotAndChanges(
   deps: SourceDeps,
   pick: FolderPick,
   nowMs: number,
@@ -65,7 +65,7 @@ function targetOf({ untilMs, untilRevision }: FolderPick): RestoreTarget {
 
 async function revisionAt(
   deps: SourceDeps,
-  history: History,
+  history: RevisionHistory,
   { archived }: FolderPick,
   timeMs: number,
   signal: AbortSignal,
@@ -79,7 +79,7 @@ async function revisionAt(
     archived?.history === history.id && archived.timeMs !== undefined
       ? { revision: BigInt(archived.revision), timeMs: archived.timeMs }
       : undefined;
-  const { floor, segment } = locateTime({ ...history, segments }, timeMs, {
+  const { floor, segment } = findRevisionAtTime({ ...history, segments }, timeMs, {
     keyIds: keyIdsOf(deps.key),
     confirmed,
   });
@@ -98,7 +98,7 @@ async function revisionAt(
  * directory. Returns `pick` with a path relative to the store. A directory selects the newest backup in that directory.
  */
 export async function resolveBackupPath(
-  store: BackupStore,
+  store: BackupStoreClient,
   pick: BackupPick,
   signal: AbortSignal,
 ): Promise<BackupPick> {
@@ -115,7 +115,7 @@ export async function resolveBackupPath(
     : { ...pick, name };
 }
 
-function relativePath({ place }: BackupStore, path: string): string {
+function relativePath({ place }: BackupStoreClient, path: string): string {
   if (asFolder(path).startsWith(place)) {
     return path.slice(place.length);
   }
@@ -129,7 +129,7 @@ function asFolder(path: string): string {
   return path === '' || path.endsWith('/') ? path : `${path}/`;
 }
 
-async function holdsBackups(store: BackupStore, folder: string, signal: AbortSignal): Promise<boolean> {
+async function holdsBackups(store: BackupStoreClient, folder: string, signal: AbortSignal): Promise<boolean> {
   for await (const { name } of store.list(folder, signal)) {
     if (isBackupObject(name)) {
       return true;

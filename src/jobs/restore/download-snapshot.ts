@@ -3,7 +3,7 @@
 import { createWriteStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { BackupDamagedError, BackupKeyError } from '../../backup-catalog/catalog-errors.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
@@ -18,7 +18,7 @@ import { measureStream } from '../backup-format/stream-checksums.ts';
  * @throws BackupKeyError, BackupDamagedError, StoreError
  */
 export async function readSnapshot(
-  store: BackupStore,
+  store: BackupStoreClient,
   manifest: BackupManifest,
   keyring: BackupKey | undefined,
   signal: AbortSignal,

@@ -1,19 +1,19 @@
 /** Finds out, without downloading the data, what a restore into a new cluster would get. The plugin uses this too. */
 
 import { locateSnapshot, manifestNameFor } from '../../backup-catalog/backup-names.ts';
-import type { History } from '../../backup-catalog/backup-revision-history.ts';
+import type { RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
 import { HistoryAmbiguousError, ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
 import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
 import { selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
-import type { RestoreSelection } from '../../model/restore-progress-record.ts';
+import type { RecordedSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { readDocument } from '../backup-format/cluster-documents.ts';
 import type { KeyedStore } from '../backup-format/encryption.ts';
-import { planSource, resolveBackupPath } from './choose-snapshot-and-changes.ts';
+import { chooseSnapshotAndChanges, resolveBackupPath } from './choose-snapshot-and-changes.ts';
 
 type InspectDeps = KeyedStore & {
   /** Whether to use the newest complete state if later objects are missing, as in a replicated bucket that lags. */
@@ -23,7 +23,7 @@ type InspectDeps = KeyedStore & {
 type Found = {
   readonly manifest: BackupManifest;
   /** Undefined for a snapshot that was selected by name. */
-  readonly selection?: RestoreSelection;
+  readonly selection?: RecordedSelection;
   /** The time of the newest write that the backup history can restore. */
   readonly newestMs: number;
   /** Set if `selection` is before the newest objects. */
@@ -31,7 +31,7 @@ type Found = {
   readonly remarks: readonly string[];
 };
 
-/** Returns undefined for a file without a manifest. Throws like `planSource` and `readDocument`. */
+/** Returns undefined for a file without a manifest. Throws like `chooseSnapshotAndChanges` and `readDocument`. */
 export async function inspectBackup(deps: InspectDeps, requested: BackupPick, signal: AbortSignal) {
   const pick = await resolveBackupPath(deps.store, requested, signal);
   const found = await (pick.kind === 'named'
@@ -71,7 +71,12 @@ async function findNewest(
 ): Promise<Found | undefined> {
   const isLatest = (pick.untilMs ?? pick.untilRevision) === undefined;
   try {
-    const { history, revision, routes, remark } = await planSource(deps, pick, Date.now(), signal);
+    const { history, revision, routes, remark } = await chooseSnapshotAndChanges(
+      deps,
+      pick,
+      Date.now(),
+      signal,
+    );
     const { manifest } = routes[0]?.snapshot ?? {};
     if (isLatest) {
       refuseSuperseded(history, pick);
@@ -110,7 +115,7 @@ async function findNewest(
 }
 
 /** The successor has newer data, but its backups can be in another directory or store. */
-function refuseSuperseded({ id, takeover }: History, { history }: BackupPick): void {
+function refuseSuperseded({ id, takeover }: RevisionHistory, { history }: BackupPick): void {
   if (takeover !== undefined && history === undefined) {
     throw new HistoryAmbiguousError(
       `a restore took over from the backup history ${id} at ${takeover.time}, and this directory has no backups of the cluster that it created. Restore from the directory or bucket of that cluster, or accept the loss of its writes by selecting the history ${id}`,

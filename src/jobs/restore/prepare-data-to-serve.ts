@@ -5,13 +5,13 @@ import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
+import { checkRestoredDataDirectory } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
-import { fetchData } from '../../adapters/transfer/download-data-directory.ts';
+import { downloadDataDirectory } from '../../adapters/transfer/download-data-directory.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
-import type { RestoreSelection } from '../../model/restore-progress-record.ts';
+import type { RecordedSelection } from '../../model/restore-progress-record.ts';
 import { startRevisionOf } from '../../model/restore-revision-bump.ts';
 import {
   POD_ADDRESS_VARIABLE,
@@ -27,9 +27,9 @@ import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { measureStream } from '../backup-format/stream-checksums.ts';
 import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
-import type { Environment } from '../job-runtime/status-writer.ts';
+import type { JobEnvironment } from '../job-runtime/status-writer.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
-import { type BuiltData, buildSelectedData, describeComparison } from './build-from-restore-point.ts';
+import { type BuiltData, buildFromRestorePoint, describeComparison } from './build-from-restore-point.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
@@ -46,12 +46,12 @@ export type PreparedCopy = {
   readonly clusterId: EtcdId;
   readonly dataDirectory: string;
   /** Undefined if the data does not come from a backup store. */
-  readonly selection: RestoreSelection | undefined;
+  readonly selection: RecordedSelection | undefined;
   /** Sentences about what was verified, and about backups that were passed over. */
   readonly remarks: readonly string[];
 };
 
-type OnSelected = (selection: RestoreSelection) => Promise<void>;
+type OnSelected = (selection: RecordedSelection) => Promise<void>;
 
 export async function prepareCopy(
   config: RestoreJobConfig,
@@ -73,7 +73,7 @@ export async function prepareCopy(
   const { manifest, selection, revisionFloor = target.revisionFloor } = built;
   const revision = Number(built.revision);
   const startRevision = target.bumpsRevision ? startRevisionOf(revision, revisionFloor) : revision;
-  const clusterId = await inspectData(dataDirectory, config.isSecure, signal);
+  const clusterId = await checkRestoredDataDirectory(dataDirectory, config.isSecure, signal);
   const remarks = [
     describeComparison(built),
     built.dispute === undefined ? '' : `Warning: ${built.dispute}.`,
@@ -98,7 +98,12 @@ async function build(
     const { url, maxLearners } = pick;
     const copyData = async (folder: string): Promise<void> => {
       // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
-      await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
+      await downloadDataDirectory(
+        { url },
+        folder,
+        { identity, checkFreeSpace: async () => undefined },
+        signal,
+      );
     };
     const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...data.version, maxLearners }) };
     return { ...withoutBackup, revision: await buildFromSurvivor(deps, copyData, data, workFolder, signal) };
@@ -116,14 +121,14 @@ async function build(
   await using opened = await openRestoreStore(config);
   const hasher = hasherOf(etcdutl, data.version);
   const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder };
-  return await buildSelectedData(deps, pick, data, workFolder, signal);
+  return await buildFromRestorePoint(deps, pick, data, workFolder, signal);
 }
 
 /** Serves a prepared copy to the first member. `url` has the address of this Pod. */
 export async function serveCopy(
   { dataDirectory }: PreparedCopy,
   identity: TlsMaterial | undefined,
-  environment: Environment,
+  environment: JobEnvironment,
 ) {
   const served = await serveData(dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
   const host = urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '');
@@ -145,7 +150,7 @@ const UPLOAD_POLL_MS = 250;
  * file appears under its final name only if it is the expected one.
  */
 export async function receiveUpload(
-  environment: Environment,
+  environment: JobEnvironment,
   _logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {

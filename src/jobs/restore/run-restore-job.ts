@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoredData, RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import { lineagesOf } from '../../backup-catalog/backup-history-lineage.ts';
@@ -26,11 +26,11 @@ import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { findMember } from '../backup/query-snapshot-candidates.ts';
 import {
   type ClusterAddress,
-  openCluster,
+  connectToEtcdCluster,
   readAgentIdentity,
 } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { errorReportOf } from '../job-runtime/job-errors.ts';
-import { type Environment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
+import { type JobEnvironment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
 import { inspectBackup } from './inspect-backup.ts';
 import { openRestoreStore, type PreparedCopy, prepareCopy, serveCopy } from './prepare-data-to-serve.ts';
 
@@ -52,7 +52,7 @@ const AWAITING_UPLOAD: RestoreJobReport = {
  * evicted Pod must fail, so that Kubernetes replaces it.
  */
 export async function runRestoreJob(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -119,7 +119,7 @@ async function serve(
   { pick }: RestoreJobConfig,
   copy: PreparedCopy,
   identity: TlsMaterial | undefined,
-  environment: Environment,
+  environment: JobEnvironment,
 ): Promise<Disposable & { readonly data: RestoredData }> {
   const { clusterId: clusterID, revision, startRevision, selection, manifest } = copy;
   const { server, url, listSha256, bytes } = await serveCopy(copy, identity, environment);
@@ -171,7 +171,7 @@ async function describeDataLoss(
   revision: bigint,
   signal: AbortSignal,
 ): Promise<string> {
-  using cluster = await openCluster(address);
+  using cluster = await connectToEtcdCluster(address);
   try {
     const { clientUrl, clusterId } = await findMember(cluster, cluster.clientUrls, signal);
     const current = await cluster.maintenance.revision(clientUrl, signal);
@@ -243,7 +243,7 @@ async function readBackupForCluster(
 }
 
 /** Fails before the download, which can take long, if the credentials are read-only. */
-async function checkWritable(store: BackupStore, name: string, signal: AbortSignal): Promise<void> {
+async function checkWritable(store: BackupStoreClient, name: string, signal: AbortSignal): Promise<void> {
   await store.write(name, streamOf([Buffer.from('\n')]), signal).catch((error: unknown) => {
     if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
       throw errorCode(error) === 'STORE_FORBIDDEN'

@@ -3,10 +3,10 @@
  * the backup that was just stored.
  */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { MANIFEST_EXTENSION } from '../../backup-catalog/backup-names.ts';
 import type {
-  History,
+  RevisionHistory,
   StoredSnapshot,
   UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
@@ -42,7 +42,7 @@ const SETTLED_MS = 24 * 3_600_000;
 
 /** Applies the retention policy. `folder` is the cluster's directory in the store; see `folderOf`. */
 export async function pruneBackups(
-  store: BackupStore,
+  store: BackupStoreClient,
   folder: string,
   owner: RetentionOwner,
   policy: RetentionPolicy & ChangesPolicy,
@@ -73,7 +73,7 @@ export async function pruneBackups(
 
 /** Deletes the interim snapshots of any archive that no restore point depends on. Returns whether there were any. */
 export async function releaseInterimSnapshots(
-  store: BackupStore,
+  store: BackupStoreClient,
   folder: string,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -85,14 +85,14 @@ export async function releaseInterimSnapshots(
 }
 
 class Pruner {
-  readonly #store: BackupStore;
+  readonly #store: BackupStoreClient;
   readonly #signal: AbortSignal;
   readonly #removed: string[] = [];
   readonly #deleted = new Set<StoredSnapshot>();
   #refused: string | undefined;
   #deletingMs = 0;
 
-  constructor(store: BackupStore, signal: AbortSignal) {
+  constructor(store: BackupStoreClient, signal: AbortSignal) {
     this.#store = store;
     this.#signal = signal;
   }
@@ -106,7 +106,7 @@ class Pruner {
     this.#refused ??= errorText(error);
   }
 
-  remainderOf(history: History): History {
+  remainderOf(history: RevisionHistory): RevisionHistory {
     return { ...history, snapshots: history.snapshots.filter((each) => !this.#deleted.has(each)) };
   }
 
@@ -128,7 +128,7 @@ class Pruner {
   }
 
   /** Updates the index, so that the listing stops offering the changes up to `floor`, and then deletes them. */
-  async expireChanges(history: History, floor: bigint, margin: number): Promise<void> {
+  async expireChanges(history: RevisionHistory, floor: bigint, margin: number): Promise<void> {
     const index = nextIndexOf(history, { floor, margin });
     const update = async (): Promise<void> => {
       for (const name of index === undefined

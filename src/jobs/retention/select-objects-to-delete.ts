@@ -5,9 +5,9 @@
 
 import { type ClusterIdentity, ownLineageOf } from '../../backup-catalog/backup-history-lineage.ts';
 import {
-  type History,
   isUsable,
   purposeOf,
+  type RevisionHistory,
   type UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
 import type { Catalog } from '../../backup-catalog/list-stored-backups.ts';
@@ -34,7 +34,7 @@ export function expiredSnapshots(
   const lineage = ownLineageOf(catalog.histories, owner).toSorted(
     (a, b) => Number(a.clusterId === owner.clusterId) - Number(b.clusterId === owner.clusterId),
   );
-  const ownOf = ({ snapshots }: History): readonly UsableSnapshot[] =>
+  const ownOf = ({ snapshots }: RevisionHistory): readonly UsableSnapshot[] =>
     snapshots.filter(isUsable).filter(isOwn);
   const needed = new Set(
     lineage.flatMap((history) => [ownOf(history).at(-1), rangesOf(history).at(-1)?.base]),
@@ -55,7 +55,7 @@ export function expiredSnapshots(
  */
 export function changesFloorOf(
   catalog: Catalog,
-  history: History,
+  history: RevisionHistory,
   owner: RetentionOwner,
   { changesMaxAgeMs = Infinity }: ChangesPolicy,
   nowMs: number,
@@ -85,7 +85,7 @@ function isInterimOf({ schedule }: RetentionOwner, { manifest }: UsableSnapshot)
 }
 
 /** Returns the interim snapshots that only shorten a replay, because an earlier snapshot leads to them. */
-export function dispensableInterimSnapshots(history: History): readonly UsableSnapshot[] {
+export function dispensableInterimSnapshots(history: RevisionHistory): readonly UsableSnapshot[] {
   const ranges = rangesOf(history);
   return history.snapshots
     .filter(isUsable)
@@ -97,7 +97,7 @@ export function dispensableInterimSnapshots(history: History): readonly UsableSn
 
 /** Returns the interim snapshots that precede the kept changes, and the dispensable ones that are not recent. */
 export function obsoleteInterimSnapshots(
-  history: History,
+  history: RevisionHistory,
   owner: RetentionOwner,
   floor: bigint,
 ): readonly UsableSnapshot[] {

@@ -27,10 +27,10 @@ import type { KeyedStore } from '../backup-format/encryption.ts';
 import { problemOf } from '../job-runtime/job-errors.ts';
 import { openJobStore } from '../job-runtime/open-job-store.ts';
 import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
-import { type Environment, openJobStatus, readBackupStatus } from '../job-runtime/status-writer.ts';
+import { type JobEnvironment, openJobStatus, readBackupStatus } from '../job-runtime/status-writer.ts';
 import {
   type BuiltData,
-  buildSelectedData,
+  buildFromRestorePoint,
   describeComparison,
 } from '../restore/build-from-restore-point.ts';
 import { type EtcdBinaryPaths, findEtcdContainerBinaries } from '../restore/find-etcd-binaries.ts';
@@ -38,7 +38,7 @@ import { createPrivateEtcd, findFreePort, HOST, startEtcd } from '../restore/tem
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runRestoreTest(
-  environment: Environment,
+  environment: JobEnvironment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
@@ -169,7 +169,7 @@ export async function verifyBackup(
     alwaysRunsEtcd: true,
     etcd: createPrivateEtcd(programs.etcd),
   };
-  const built = await buildSelectedData(deps, pick, options, join(workFolder, 'fetched'), signal);
+  const built = await buildFromRestorePoint(deps, pick, options, join(workFolder, 'fetched'), signal);
   if (built.dispute !== undefined) {
     throw new RestoreTestFailedError(built.dispute);
   }

@@ -17,7 +17,11 @@ type Admission =
 /** Limits the wait, so that a forgotten request cannot replace live data when its obstacle disappears much later. */
 const PENDING_HOURS_MAX = 24;
 
-export function admit(request: RestoreRequest, record: RestoreRecord, facts: RestoreFacts): Admission {
+export function acceptOrRejectRequest(
+  request: RestoreRequest,
+  record: RestoreRecord,
+  facts: RestoreFacts,
+): Admission {
   const { active, history } = record;
   const isKnown = [active, ...history].some((each) => each?.uid === request.uid);
   if (isKnown || request.result !== undefined) {

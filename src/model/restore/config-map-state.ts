@@ -17,7 +17,7 @@ import {
   type Transaction,
 } from '../restore-progress-record.ts';
 import { formatRollbackRecord, RETURN_KEY } from '../restore-rollback-record.ts';
-import { formatRestoreSource, RESTORE_KEY } from '../restored-data-location.ts';
+import { formatRestoredDataLocation, RESTORE_KEY } from '../restored-data-location.ts';
 import type { StateChange, StoredState } from './state-machine-types.ts';
 
 export type AllEntries = FormationData & { readonly restores?: RestoreRecord };
@@ -47,7 +47,7 @@ export function applyStateChange(data: ConfigMapData, change: StateChange): Conf
     ...rest,
     [RESTORES_KEY]: formatRestoreRecord(restores),
     ...(formation === undefined ? {} : { record: formatFormationRecord(formation, data['record']) }),
-    ...(source === undefined ? {} : { [RESTORE_KEY]: formatRestoreSource(source) }),
+    ...(source === undefined ? {} : { [RESTORE_KEY]: formatRestoredDataLocation(source) }),
     ...(dataReturn === undefined ? {} : { [RETURN_KEY]: formatRollbackRecord(dataReturn) }),
     ...(hold === undefined ? {} : { [HOLD_KEY]: formatFenceRecord(hold) }),
   };

@@ -1,6 +1,6 @@
 /** The cutover to the restored data, and the states after it: Blocked, Seeding, Joining and RollingBack. */
 import { isSameSelection } from '../restore-progress-record.ts';
-import type { RestoreSource } from '../restored-data-location.ts';
+import type { RestoredDataLocation } from '../restored-data-location.ts';
 import { abort, unlessAborted } from './abort.ts';
 import { membersToStop } from './members-to-stop.ts';
 import type { JobFacts, RestoreAction, Running } from './state-machine-types.ts';
@@ -53,7 +53,7 @@ export function cutOver(running: Running, job: ServingJob): RestoreAction {
     cutover: { generation, hadQuorum: cluster.quorum === 'serving', podUids },
     offered: [job.data],
   };
-  const source: RestoreSource = {
+  const source: RestoredDataLocation = {
     generation,
     by: active.uid,
     ...locationOf(job),
@@ -72,7 +72,7 @@ function locationOf({
   url,
   listSha256,
   data,
-}: ServingJob): Pick<RestoreSource, 'url' | 'listSha256' | 'bytes'> {
+}: ServingJob): Pick<RestoredDataLocation, 'url' | 'listSha256' | 'bytes'> {
   return { url, listSha256, bytes: data.bytes };
 }
 

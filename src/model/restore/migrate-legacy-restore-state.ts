@@ -7,7 +7,7 @@ import { REVISION_MARGIN } from '../restore-revision-bump.ts';
 import type { RestoreFacts, RestoreRequest } from './state-machine-types.ts';
 import { withFinished } from './state-transitions.ts';
 
-export function migrateFormat1(facts: RestoreFacts): RestoreRecord {
+export function migrateLegacyRestoreState(facts: RestoreFacts): RestoreRecord {
   const { formation, source } = facts.stored;
   const wasRestored = source !== undefined || formation.generation > 1;
   const empty: RestoreRecord = {

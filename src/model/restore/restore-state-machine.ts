@@ -18,7 +18,7 @@
 
 import { assertNever } from '../assert-never.ts';
 import { abort, unlessAborted } from './abort.ts';
-import { admit } from './accept-or-reject-request.ts';
+import { acceptOrRejectRequest } from './accept-or-reject-request.ts';
 import {
   cutOver,
   planJoining,
@@ -27,7 +27,7 @@ import {
   type ServingJob,
   withServingJob,
 } from './cutover-to-restored-data.ts';
-import { migrateFormat1 } from './migrate-legacy-restore-state.ts';
+import { migrateLegacyRestoreState } from './migrate-legacy-restore-state.ts';
 import { checkLateSurvivors, planFencing } from './plan-member-fencing.ts';
 import { checkAgents, checkQuorumLoss, checkSpace, type Objection } from './preflight-checks.ts';
 import type { RestoreAction, RestoreFacts, RestoreRequest, Running } from './state-machine-types.ts';
@@ -36,10 +36,10 @@ import { enter, finish, wait } from './state-transitions.ts';
 export function planRestores(facts: RestoreFacts): RestoreAction {
   const record = facts.stored.restores;
   if (record === undefined) {
-    return { kind: 'write', change: { restores: migrateFormat1(facts) } };
+    return { kind: 'write', change: { restores: migrateLegacyRestoreState(facts) } };
   }
   for (const request of facts.requests) {
-    const admission = admit(request, record, facts);
+    const admission = acceptOrRejectRequest(request, record, facts);
     if (admission.kind === 'decided') {
       return { kind: 'write', change: { restores: admission.record } };
     }

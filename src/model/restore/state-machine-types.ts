@@ -7,12 +7,12 @@ import type { FenceRecord } from '../recovery-fencing-record.ts';
 import type {
   FinishedRestore,
   PreparedData,
+  RecordedSelection,
   RestoreRecord,
-  RestoreSelection,
   Transaction,
 } from '../restore-progress-record.ts';
 import type { RollbackRecord } from '../restore-rollback-record.ts';
-import type { RestoreSource } from '../restored-data-location.ts';
+import type { RestoredDataLocation } from '../restored-data-location.ts';
 import type { Survivor } from '../surviving-member.ts';
 import type { RestoreReason } from './restore-condition-reasons.ts';
 
@@ -43,7 +43,7 @@ export type StoredState = {
   readonly formation: FormationRecord;
   /** Undefined if no restore has run since the upgrade from format 1. */
   readonly restores: RestoreRecord | undefined;
-  readonly source: RestoreSource | undefined;
+  readonly source: RestoredDataLocation | undefined;
   readonly dataReturn: RollbackRecord | undefined;
   readonly hold: FenceRecord | undefined;
 };
@@ -89,7 +89,7 @@ export type ClusterFacts = {
 };
 
 /** Undefined until the Job has chosen, and if the data does not come from a backup store. */
-type Selected = { readonly selection?: RestoreSelection | undefined };
+type Selected = { readonly selection?: RecordedSelection | undefined };
 
 /** The process that prepares and serves the data of the running restore. */
 export type JobFacts =
@@ -98,7 +98,7 @@ export type JobFacts =
   | { readonly kind: 'obsolete' }
   | ({ readonly kind: 'working'; readonly progress: Problem } & Selected)
   | ({ readonly kind: 'serving'; readonly data: PreparedData; readonly summary: string } & Selected &
-      Pick<RestoreSource, 'url' | 'listSha256'>)
+      Pick<RestoredDataLocation, 'url' | 'listSha256'>)
   /** A retry cannot fix the failure. */
   | { readonly kind: 'failed'; readonly failure: Problem };
 
@@ -118,7 +118,7 @@ export type RestoreFacts = {
 export type StateChange = {
   readonly restores: RestoreRecord;
   readonly formation?: FormationRecord;
-  readonly source?: RestoreSource;
+  readonly source?: RestoredDataLocation;
   readonly dataReturn?: RollbackRecord;
 };
 

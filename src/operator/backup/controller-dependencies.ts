@@ -11,7 +11,7 @@ import type { ResourceSettings } from '../../resources/operator-wide-settings.ts
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { KnownSchedules } from '../cluster/observe/backup-schedule-cache.ts';
+import type { BackupScheduleCache } from '../cluster/observe/backup-schedule-cache.ts';
 import type { Warnings } from '../cluster/observe/read-warning-events.ts';
 import type { AppliedObjects, VersionMark } from '../objects/skip-unchanged-applies.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './parse-jobs-and-deployments.ts';
@@ -25,7 +25,7 @@ export type BackupOptions = {
   /** Returns the cached version mark of a CronJob, ServiceAccount, Role or RoleBinding. */
   readonly childOf: (type: ResourceType, namespace: string, name: string) => VersionMark | undefined;
   /** Receives the health of each schedule, for the status and the metrics of its cluster. */
-  readonly schedules: Pick<KnownSchedules, 'record' | 'forget'>;
+  readonly schedules: Pick<BackupScheduleCache, 'record' | 'forget'>;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly logger: Logger;
   readonly clock: Clock;

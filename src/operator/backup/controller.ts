@@ -1,6 +1,6 @@
 /** Watches EtcdBackups and the workloads that they own, and reconciles each backup. */
 
-import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
+import type { CacheChange } from '../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../adapters/controller-runtime/cache/reflector.ts';
 import { createWorkQueue, type WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
@@ -17,7 +17,7 @@ import { finishJob } from './clean-up-jobs.ts';
 import type { BackupOptions, Workloads } from './controller-dependencies.ts';
 import { ownerCheckingWriter } from './owned-objects.ts';
 import { readDeployment, readJob, readJobPod } from './parse-jobs-and-deployments.ts';
-import { reconcileSingle } from './reconcile-one-time-backup.ts';
+import { reconcileOneTimeBackup } from './reconcile-one-time-backup.ts';
 import { reconcileSchedule, type ScheduleCache } from './reconcile-schedule.ts';
 
 type BackupController = {
@@ -39,7 +39,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
     type: ResourceType,
     transform: (object: LiveObject) => T,
     labelSelector: string | undefined,
-    onChange: (change: Change<T>, value: T) => void,
+    onChange: (change: CacheChange<T>, value: T) => void,
   ) =>
     new ClusterIndex<T>(
       { ...source, type, transform, labelSelector, onNotification: (each) => onNotification(type, each) },
@@ -131,7 +131,7 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
       return { kind: 'done' };
     }
     if (!backup.isSchedule) {
-      return reconcileSingle(deps, backup, workloads, signal);
+      return reconcileOneTimeBackup(deps, backup, workloads, signal);
     }
     const cache = scheduleCaches.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
     scheduleCaches.set(backup.uid, cache);
@@ -166,7 +166,7 @@ class ClusterIndex<T extends OfCluster> {
 
   constructor(
     options: Omit<Parameters<typeof createReflector<T>>[0], 'onChange'>,
-    onChange: (change: Change<T>, value: T) => void,
+    onChange: (change: CacheChange<T>, value: T) => void,
   ) {
     this.reflector = createReflector({
       ...options,
@@ -187,7 +187,7 @@ class ClusterIndex<T extends OfCluster> {
     return [...(this.#byCluster.get(cluster)?.values() ?? [])];
   }
 
-  #update(change: Change<T>): void {
+  #update(change: CacheChange<T>): void {
     if ('old' in change) {
       const cluster = clusterKeyOf(change.old.value);
       const objects = this.#byCluster.get(cluster);

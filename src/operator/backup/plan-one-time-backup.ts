@@ -1,7 +1,7 @@
 /** Decides the next step for an EtcdBackup without a schedule. */
 
 import type { BackupProblem } from '../../api/backup-reasons.ts';
-import { timeSpanMs } from '../../api/parse-duration.ts';
+import { parseDurationMs } from '../../api/parse-duration.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
@@ -78,7 +78,7 @@ function planExpiry({ ttl }: EtcdBackupSpec, status: EtcdBackupStatus, nowMs: nu
   if (ttl === undefined || status.completionTime === undefined) {
     return { kind: 'finished' };
   }
-  const deleteAtMs = Date.parse(status.completionTime) + timeSpanMs(ttl);
+  const deleteAtMs = Date.parse(status.completionTime) + parseDurationMs(ttl);
   return nowMs >= deleteAtMs ? { kind: 'delete' } : { kind: 'finished', deleteAtMs };
 }
 

@@ -12,7 +12,7 @@ import { planBackup, planReport } from './plan-one-time-backup.ts';
 import { nowMsOf } from './reconcile-schedule.ts';
 
 /** Starts the Job of an EtcdBackup without a schedule, and reports what that Job cannot report itself. */
-export async function reconcileSingle(
+export async function reconcileOneTimeBackup(
   deps: BackupDeps,
   backup: CachedBackup,
   workloads: Workloads,

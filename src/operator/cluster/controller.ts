@@ -9,9 +9,10 @@ import { memberHostOf, objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import { isPlain } from '../../resources/tls-mode.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { OperatorIdentities } from '../tls/operator-client-certificates.ts';
-import type { AgentWatch, FollowedPod } from './observe/agent-status-poller.ts';
+import type { OperatorClientCertificates } from '../tls/operator-client-certificates.ts';
+import type { AgentStatusPoller, FollowedPod } from './observe/agent-status-poller.ts';
 import { splitKey } from './observe/kubernetes-object-caches.ts';
 import { type ClusterObservation, type ObserveDeps, observeCluster } from './observe/observe-cluster.ts';
 import { findStuckObjects, type Warnings } from './observe/read-warning-events.ts';
@@ -34,8 +35,8 @@ import {
 
 export type ReconcileDeps = ObserveDeps &
   Omit<ApplyClusterPlanDeps, 'announce'> & {
-    readonly agents: AgentWatch;
-    readonly incarnations: ClusterUidTracker;
+    readonly agents: AgentStatusPoller;
+    readonly clusterUids: ClusterUidTracker;
     readonly warnings: Warnings;
     readonly report: ClusterReportDeps;
     readonly logger: Logger;
@@ -56,15 +57,15 @@ export async function reconcileCluster(
   const observed = observeCluster(deps, key);
   if (observed === undefined) {
     forget(deps, key);
-    deps.incarnations.forget(key);
+    deps.clusterUids.forget(key);
     return { kind: 'done' };
   }
-  if (deps.incarnations.wasRecreated(key, observed.uid)) {
+  if (deps.clusterUids.wasRecreated(key, observed.uid)) {
     forget(deps, key);
   }
   const { clusterDomain } = deps.settings;
   await followAgents(
-    { agents: deps.agents, identities: deps.encryption.identities, clusterDomain },
+    { agents: deps.agents, identities: deps.certificates.identities, clusterDomain },
     observed,
     signal,
   );
@@ -106,33 +107,57 @@ async function reconcileSpec(
   if (reported.kind === 'failed') {
     return reported;
   }
-  const untilMs = (atMs: number | undefined): number | undefined =>
-    atMs === undefined ? undefined : Math.max(0, atMs - Date.parse(deps.clock.timestamp()));
-  const dueMs = [
-    reported.againAfterMs,
-    lookup.againAfterMs,
-    untilMs(suspects.nextAtMs),
-    strandedMembers(after).length > 0 ? NODE_POLL_MS : undefined,
-    deps.upgrades.isTimed(key) ? UPGRADE_POLL_MS : undefined,
-    ...after.pods.map((pod) => untilMs(readinessDoubtedUntilMs(after, pod))),
-    untilMs(quorumStartupDeadlineMs(after)),
-    untilMs(reconciled.size.againAtMs),
-    untilMs('againAtMs' in reconciled.rollout ? reconciled.rollout.againAtMs : undefined),
-    untilMs(outcome.tls?.againAtMs),
-    untilMs(outcome.auth?.againAtMs),
-    untilMs(outcome.connectionsAgainAtMs),
-  ].filter((ms) => ms !== undefined);
-  return workResultOf(deps, key, outcome, dueMs.length === 0 ? SLOW_RESYNC_MS : Math.min(...dueMs));
+
+  const delayMs = nextReconcileDelay(
+    deps.clock,
+    [reported.againAfterMs, lookup.againAfterMs, ...pollIntervalsOf(deps, after)],
+    [suspects.nextAtMs, ...deadlinesOf(after, reconciled, outcome)],
+  );
+  return workResultOf(deps, key, outcome, delayMs);
+}
+
+type Timers = readonly (number | undefined)[];
+
+function nextReconcileDelay(clock: Clock, delaysMs: Timers, deadlinesMs: Timers): number {
+  const nowMs = Date.parse(clock.timestamp());
+  const dueMs = [...delaysMs, ...deadlinesMs.map((atMs) => atMs && Math.max(0, atMs - nowMs))].filter(
+    (ms) => ms !== undefined,
+  );
+  return dueMs.length === 0 ? SLOW_RESYNC_MS : Math.min(...dueMs);
+}
+
+function pollIntervalsOf({ upgrades }: ReconcileDeps, observed: ClusterObservation): Timers {
+  return [
+    strandedMembers(observed).length > 0 ? NODE_POLL_MS : undefined,
+    upgrades.isTimed(observed.key) ? UPGRADE_POLL_MS : undefined,
+  ];
+}
+
+/** Returns the times at which the plan or the status changes although no object does. */
+function deadlinesOf(
+  observed: ClusterObservation,
+  { size, rollout }: Reconciled,
+  outcome: ClusterPlanOutcome,
+): Timers {
+  return [
+    ...observed.pods.map((pod) => readinessDoubtedUntilMs(observed, pod)),
+    quorumStartupDeadlineMs(observed),
+    size.againAtMs,
+    'againAtMs' in rollout ? rollout.againAtMs : undefined,
+    outcome.tls?.againAtMs,
+    outcome.auth?.againAtMs,
+    outcome.connectionsAgainAtMs,
+  ];
 }
 
 /** Runs instead of a blocked plan: changes nothing, except that certificates are still renewed. */
 async function renewCertificatesOnly(
-  { encryption }: ReconcileDeps,
+  { certificates }: ReconcileDeps,
   observed: ClusterObservation,
   { version: { version } }: ClusterPlan,
   signal: AbortSignal,
 ): Promise<ClusterPlanOutcome> {
-  const tls = await renewCertificates(encryption, observed, version, signal);
+  const tls = await renewCertificates(certificates, observed, version, signal);
   return { tls, step: '', end: CONTINUE };
 }
 
@@ -203,10 +228,10 @@ function forget(deps: ReconcileDeps, key: string): void {
   const [namespace = '', name] = splitKey(key);
   deps.agents.follow(key, []);
   deps.applied.forget(key);
-  deps.own.forget(key);
+  deps.uncachedWrites.forget(key);
   deps.upgrades.forget(key);
-  deps.encryption.identities.forget(key);
-  deps.encryption.certificates.forget(key);
+  deps.certificates.identities.forget(key);
+  deps.certificates.reconciler.forget(key);
   deps.auth.reconciler.forget(key);
   deps.connections.forget(key);
   deps.warnings.forget(key);
@@ -219,9 +244,9 @@ function announcerOf({ report }: ReconcileDeps, observed: ClusterObservation): A
 }
 
 type FollowAgentsDeps = {
-  readonly agents: Pick<AgentWatch, 'follow'>;
+  readonly agents: Pick<AgentStatusPoller, 'follow'>;
   /** Loads the operator's client certificate for agents that are polled over TLS. */
-  readonly identities: Pick<OperatorIdentities, 'ensure'>;
+  readonly identities: Pick<OperatorClientCertificates, 'ensure'>;
   readonly clusterDomain: string;
 };
 

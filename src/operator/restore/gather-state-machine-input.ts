@@ -3,7 +3,7 @@
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
+import { clusterStateForRestore } from '../../cluster/cluster-state-for-restore.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { RestoreFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
@@ -49,7 +49,7 @@ export async function gatherFacts(
     nowMs: observed.nowMs,
     stored,
     requests,
-    cluster: clusterFactsOf(observed),
+    cluster: clusterStateForRestore(observed),
     job: { kind: 'absent' },
     isSafetyBackupRunning: false,
   };

@@ -9,7 +9,7 @@ import { dataIn } from '../../adapters/kube/kube-object.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
-import { timeSpanMs } from '../../api/parse-duration.ts';
+import { parseDurationMs } from '../../api/parse-duration.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { RehearsalResult } from '../../api/types/etcd-restore.ts';
 import { type Content, openDocument } from '../../jobs/backup-format/cluster-documents.ts';
@@ -184,7 +184,7 @@ function verdictOf(
   ]
     .filter(Boolean)
     .join(' ');
-  return spec.maxDataAge !== undefined && (dataAgeSeconds ?? 0) * 1_000 > timeSpanMs(spec.maxDataAge)
+  return spec.maxDataAge !== undefined && (dataAgeSeconds ?? 0) * 1_000 > parseDurationMs(spec.maxDataAge)
     ? failed(
         'DataTooOld',
         `The backups are older than maxDataAge (${spec.maxDataAge}); check the backup schedule and the replication of the bucket. ${message}`,

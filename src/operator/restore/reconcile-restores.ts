@@ -3,7 +3,7 @@ import type { WorkResult } from '../../adapters/controller-runtime/queue/work-qu
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { ConfigMap, LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
+import { clusterStateForRestore } from '../../cluster/cluster-state-for-restore.ts';
 import type { ConfigMapData } from '../../model/formation-config-map.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { applyStateChange, readStoredState } from '../../model/restore/config-map-state.ts';
@@ -93,7 +93,7 @@ function needsAttention(observed: ClusterObservation, restores: readonly CachedR
   const stored = { formation: record.record, restores: record.restores, source, dataReturn, hold };
   return (
     record.restores.active !== undefined ||
-    (source !== undefined && membersToStop({ stored, cluster: clusterFactsOf(observed) }).length > 0)
+    (source !== undefined && membersToStop({ stored, cluster: clusterStateForRestore(observed) }).length > 0)
   );
 }
 

@@ -17,8 +17,8 @@ import { resolveSpec, specForVersion } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import {
+  type RestoreJobTarget,
   type RestoreProgress,
-  type RestoreTarget,
   restoreInputsOf,
   survivorPickOf,
 } from '../../resources/restore/restore-job-inputs.ts';
@@ -62,7 +62,7 @@ export function resolveRestore({
   if ('reason' in resolved) {
     return resolved.message;
   }
-  const target: RestoreTarget = {
+  const target: RestoreJobTarget = {
     names: objectNamesOf(name),
     namespace,
     clusterDomain: settings.clusterDomain,

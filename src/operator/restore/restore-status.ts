@@ -3,7 +3,7 @@
 import type { EtcdRestoreStatus, RestorePhase } from '../../api/types/etcd-restore.ts';
 import { stampCondition } from '../../cluster/status-conditions.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
-import { admit } from '../../model/restore/accept-or-reject-request.ts';
+import { acceptOrRejectRequest } from '../../model/restore/accept-or-reject-request.ts';
 import type { RestoreFacts } from '../../model/restore/state-machine-types.ts';
 import type { FinishedRestore, PreparedData, Transaction } from '../../model/restore-progress-record.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
@@ -50,7 +50,7 @@ export function desiredRestoreStatusOf(
         }
       : { phase: 'Completed', reason, message, data };
   }
-  const admission = admit(request, record, facts);
+  const admission = acceptOrRejectRequest(request, record, facts);
   if (admission.kind === 'repeated') {
     return { phase: 'Failed', reason: 'AlreadyRan', message: repetitionText(admission.earlier) };
   }

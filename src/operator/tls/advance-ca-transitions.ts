@@ -30,7 +30,7 @@ export type AdvancedCas = {
   readonly trustOptions: TrustOptions;
 };
 
-export async function advanceCas(deps: CertificateDeps, view: AdvanceView): Promise<AdvancedCas> {
+export async function advanceCaTransitions(deps: CertificateDeps, view: AdvanceView): Promise<AdvancedCas> {
   const { storedSecrets, sourceResult, isCaProvided, isRenewOnly, members, missingSinceMs } = view;
   const pair = sourceResult.kind === 'ca' ? sourceResult.pair : undefined;
   const known =

@@ -10,7 +10,7 @@ import { pairOf } from '../../cluster/tls-secrets.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { ClusterSecrets, failureOfError, type SecretsFailure } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/ownership.ts';
-import { type AdvancedCas, advanceCas } from './advance-ca-transitions.ts';
+import { type AdvancedCas, advanceCaTransitions } from './advance-ca-transitions.ts';
 import type {
   CertificateDeps,
   ClusterCertificateOptions,
@@ -27,7 +27,7 @@ import {
   type StoredSecrets,
   trustDigestsOf,
 } from './read-secrets.ts';
-import { type CertificateSourceResult, readSource } from './read-user-certificates.ts';
+import { type CertificateSourceResult, readUserCertificates } from './read-user-certificates.ts';
 import { type ReconciledLeaves, reconcileLeaves } from './reconcile-leaves.ts';
 
 export type CertificateOutcome = ReconciledCertificates | SecretsFailure | Unusable;
@@ -151,7 +151,7 @@ async function reconcileSecrets(
   const isRenewOnly = cluster.isRenewOnly || isWaiting;
   const isMissing = storedSecrets.ca !== undefined && storedSecrets.caFrom === 'leaves';
   const missingSinceMs = isMissing ? (cache.missingSinceMs ?? deps.nowMs()) : undefined;
-  const advanced = await advanceCas(deps, {
+  const advanced = await advanceCaTransitions(deps, {
     storedSecrets,
     sourceResult,
     members: reportOf(cluster.statuses, storedSecrets),
@@ -197,7 +197,7 @@ async function observeSecrets(
   );
   const desiredLeaves = desiredLeavesIn(domainsInUse(cluster, storedSecrets));
   const source = sourceOf(tls);
-  const sourceResult = await readSource(deps, source, { ...cluster, desiredLeaves }, signal);
+  const sourceResult = await readUserCertificates(deps, source, { ...cluster, desiredLeaves }, signal);
   return { secrets, source, sourceResult, desiredLeaves, storedSecrets };
 }
 

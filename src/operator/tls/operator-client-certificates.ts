@@ -45,7 +45,7 @@ type ClusterIdentities = {
   root: Issued | undefined;
 };
 
-export class OperatorIdentities {
+export class OperatorClientCertificates {
   readonly #deps: OperatorIdentitiesDeps;
   readonly #known = new Map<string, ClusterIdentities>();
 

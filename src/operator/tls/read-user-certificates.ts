@@ -36,7 +36,7 @@ export type CertificateSourceResult =
   | Unusable;
 
 /** Reads the current contents of `source`. @throws SecretsError if they cannot be read */
-export async function readSource(
+export async function readUserCertificates(
   deps: CertificateDeps,
   source: CertificateSource,
   request: CertificateSourceRequest,

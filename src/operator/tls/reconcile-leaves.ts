@@ -3,7 +3,7 @@
 import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { CertificateFacts, KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
-import { type LeafStep, planLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
+import { type LeafStep, planCertificateRenewal } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { type DesiredLeaf, rotationPeriodOf } from '../../cluster/desired-leaves.ts';
 import { leafSecret, pairOf } from '../../cluster/tls-secrets.ts';
@@ -110,7 +110,7 @@ function planOwnLeaf(
   const stored = secret === undefined ? undefined : readLeaf(secret, ca, sideOf(name));
   // In renew-only mode, the certificate keeps its current names.
   const request = isRenewOnly ? { ...desired, ...namesIn(stored?.stored.facts) } : desired;
-  const step = planLeaf({
+  const step = planCertificateRenewal({
     nowMs: nowMs(),
     stored: secret === undefined ? null : (stored?.stored ?? 'unreadable'),
     request,

@@ -12,7 +12,7 @@ import type {
 } from '../../adapters/kube/object-client-interface.ts';
 import type { KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
 import { lazyIssuer } from '../../adapters/pki/lazy-issuer.ts';
-import { planLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
+import { planCertificateRenewal } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -110,7 +110,13 @@ async function ensureServingCertificate(
   const isCurrent = leaf !== undefined && isSignedBy(leaf.certificate, pair.certificate);
   const stored = facts === undefined ? null : { facts, hasItsKey: true, isCurrent, hasTrust: true };
   const request = leafRequestOf(config);
-  const step = planLeaf({ nowMs: Date.now(), stored, request, isRotated: true, periodMs: undefined });
+  const step = planCertificateRenewal({
+    nowMs: Date.now(),
+    stored,
+    request,
+    isRotated: true,
+    periodMs: undefined,
+  });
   if (leaf !== undefined && step.kind !== 'issue') {
     return leaf;
   }

@@ -1,7 +1,7 @@
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { openBackupApis } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
-import { archiveCluster } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
+import { runContinuousBackupLoop } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { statusReportOf } from './status-report.ts';
 
@@ -9,7 +9,7 @@ type ArchiveOptions = {
   /** The state directory of the cluster. */
   readonly folder: string;
   readonly name: string;
-  readonly store: BackupStore;
+  readonly store: BackupStoreClient;
   readonly maxLagMs: number;
   readonly onNotification: (news: ArchiveNotification) => void;
 };
@@ -18,13 +18,13 @@ type ArchiveOptions = {
  * Archives every change of a local cluster until `signal` is aborted.
  * @throws StoreError if a retry cannot fix the error
  */
-export async function archiveLocalCluster(
+export async function backUpClusterContinuously(
   { folder, name, store, maxLagMs, onNotification }: ArchiveOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const apis = openBackupApis();
   try {
-    await archiveCluster(
+    await runContinuousBackupLoop(
       {
         ...apis,
         store,

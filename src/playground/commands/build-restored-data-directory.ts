@@ -1,8 +1,8 @@
 import { cp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
-import { type BuiltData, buildSelectedData } from '../../jobs/restore/build-from-restore-point.ts';
+import { type BuiltData, buildFromRestorePoint } from '../../jobs/restore/build-from-restore-point.ts';
 import { buildFromSurvivor } from '../../jobs/restore/build-from-surviving-member.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from '../../jobs/restore/temporary-etcd.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../model/disk-space-budget.ts';
@@ -11,21 +11,21 @@ import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import type { RestoreDataTarget } from '../local/restore-local-cluster.ts';
 
 type BackupSource = {
-  readonly store: BackupStore;
+  readonly store: BackupStoreClient;
   readonly version: EtcdVersion;
   readonly etcd: EtcdBinaries;
   readonly skipsHashCheck?: boolean;
 };
 
-export type BackupPick = Parameters<typeof buildSelectedData>[1];
+export type LocalBackupPick = Parameters<typeof buildFromRestorePoint>[1];
 
 /**
  * Builds a data directory for a local cluster from a backup in `store`, and returns the revision of the backup.
- * @throws the same errors as `buildSelectedData`
+ * @throws the same errors as `buildFromRestorePoint`
  */
 export function buildLocalData(
   { store, version, etcd, skipsHashCheck = false }: BackupSource,
-  pick: BackupPick,
+  pick: LocalBackupPick,
   data: RestoreDataTarget,
   signal: AbortSignal,
 ): Promise<BuiltData> {
@@ -43,7 +43,9 @@ export function buildLocalData(
     },
   };
   const options = { ...data, version, bumpsRevision: true, quotaBytes: QUOTA_BYTES_DEFAULT };
-  return withWorkDirectory(data, (workFolder) => buildSelectedData(deps, pick, options, workFolder, signal));
+  return withWorkDirectory(data, (workFolder) =>
+    buildFromRestorePoint(deps, pick, options, workFolder, signal),
+  );
 }
 
 /** Builds a data directory for a local cluster from the data of a stopped member that ran `version`. */

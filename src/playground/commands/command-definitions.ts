@@ -6,12 +6,12 @@ import { SIZE_MAX, wholeNumber } from '../../runtime/cli/option-values.ts';
 import { type OutputFormat, outputOption } from '../../runtime/terminal/output-option.ts';
 import { STEP_HELP } from '../demo/demo-steps.ts';
 import type { ContainerName } from '../local/cluster-paths-and-addresses.ts';
-import type { BackupArguments } from './run-backup.ts';
+import type { LocalBackupArguments } from './run-backup.ts';
 import type { DemoArguments } from './run-demo-command.ts';
 import type { DownArguments } from './run-down.ts';
 import type { FormArguments, KillArguments, ScaleArguments } from './run-member-commands.ts';
-import type { RestoreArguments } from './run-restore.ts';
-import type { StatusArguments } from './run-status.ts';
+import type { LocalRestoreArguments } from './run-restore.ts';
+import type { LocalStatusArguments } from './run-status.ts';
 import type { UpArguments } from './run-up.ts';
 import { type ClusterArguments, stateOption } from './state-folder.ts';
 
@@ -135,7 +135,7 @@ function statusCommand(): Command {
     .option('-w, --watch', 'refresh every second until you press Ctrl-C', false)
     .addOption(new Option('--json', 'shorthand for --output json').default(false).conflicts('watch'))
     .addHelpText('after', STATUS_HELP)
-    .action(async (options: StatusArguments) => {
+    .action(async (options: LocalStatusArguments) => {
       const { runStatus } = await import('./run-status.ts');
       process.exitCode = await runStatus(options);
     });
@@ -264,7 +264,7 @@ function backupCommand(): Command {
     .argument('<location>', 'a file path, or s3://BUCKET/NAME')
     .option('--continuous', 'keep running and archive every change, for point-in-time recovery')
     .addHelpText('after', BACKUP_HELP)
-    .action(async (location: string, options: BackupArguments, command: Command) => {
+    .action(async (location: string, options: LocalBackupArguments, command: Command) => {
       const { runBackup, runContinuousBackup } = await import('./run-backup.ts');
       const run = options.continuous === true ? runContinuousBackup : runBackup;
       process.exitCode = await run(location, options, command);
@@ -317,7 +317,7 @@ function restoreCommand(): Command {
       'accept a snapshot without an integrity hash, such as a copied member/snap/db',
     )
     .addHelpText('after', RESTORE_HELP)
-    .action(async (location: string, options: RestoreArguments, command: Command) => {
+    .action(async (location: string, options: LocalRestoreArguments, command: Command) => {
       const { runRestore } = await import('./run-restore.ts');
       process.exitCode = await runRestore(location, options, command);
     });

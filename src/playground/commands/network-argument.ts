@@ -3,7 +3,7 @@ import type { AddressBlock } from '../local/cluster-paths-and-addresses.ts';
 import { addressBlockOf } from '../local/cluster-paths-and-addresses.ts';
 
 /** Returns the address block in `--network`, if the option is set. Exits with a usage error if the value is invalid. */
-export function networkOf(
+export function parseNetworkArgument(
   { network }: { readonly network?: string },
   command: Command,
 ): { readonly block?: AddressBlock } {

@@ -11,26 +11,26 @@ import {
   NO_ARCHIVE,
 } from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
+import { backUpClusterContinuously } from './back-up-cluster-continuously.ts';
 import { parseBackupLocation } from './backup-location.ts';
 import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
 
-export type BackupArguments = ClusterArguments & { readonly continuous?: boolean };
+export type LocalBackupArguments = ClusterArguments & { readonly continuous?: boolean };
 
 /**
  * Takes the backup and returns the exit code.
  * @throws LocalClusterError if no cluster is running; any error from the store or a member
  */
-export function runBackup(text: string, options: BackupArguments, command: Command): Promise<number> {
+export function runBackup(text: string, options: LocalBackupArguments, command: Command): Promise<number> {
   const location = parseBackupLocation(text, process.env);
   if (location === undefined) {
     command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`);
   }
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
     const { name, endpoints } = statusReportOf(await fetchSnapshot(folder, signal));
     const apis = openBackupApis();
@@ -75,7 +75,7 @@ const MAX_LAG_MS = 10_000;
  */
 export function runContinuousBackup(
   text: string,
-  options: BackupArguments,
+  options: LocalBackupArguments,
   command: Command,
 ): Promise<number> {
   const settings = parseStoreUrl(text, process.env);
@@ -84,7 +84,7 @@ export function runContinuousBackup(
       `"${text}" is not a valid location for a continuous backup; specify a directory or s3://BUCKET/PATH`,
     );
   }
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
     // This fails early if no cluster is running.
     const { name } = await fetchSnapshot(folder, signal);
@@ -98,7 +98,7 @@ export function runContinuousBackup(
           process.stderr.write(`${line}\n`);
         }
       };
-      await archiveLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal);
+      await backUpClusterContinuously({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal);
     } finally {
       await store.close();
     }

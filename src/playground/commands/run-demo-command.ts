@@ -18,7 +18,7 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import type { DemoBackup } from '../demo/backup-steps.ts';
 import { type DemoReport, renderDemoReport } from '../demo/demo-report.ts';
-import { defaultSteps, parseSteps, planDemoSteps, type Step } from '../demo/demo-steps.ts';
+import { type DemoStep, defaultSteps, parseSteps, planDemoSteps } from '../demo/demo-steps.ts';
 import { briefView, type DemoView, liveView, plainView } from '../demo/demo-view.ts';
 import { runDemo } from '../demo/run-demo.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
@@ -27,10 +27,10 @@ import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
 import { killOrphans, runningSupervisor } from '../local/supervisor-processes.ts';
-import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
+import { backUpClusterContinuously } from './back-up-cluster-continuously.ts';
 import { buildLocalData, buildLocalDataFromSurvivor } from './build-restored-data-directory.ts';
 import { etcdVersionOf } from './etcd-version-arguments.ts';
-import { networkOf } from './network-argument.ts';
+import { parseNetworkArgument } from './network-argument.ts';
 import { agentProgram } from './program-paths.ts';
 import { etcdForCommand } from './run-etcd-install.ts';
 import { unwritableReason, writeReport } from './write-demo-report-file.ts';
@@ -52,7 +52,7 @@ export async function runDemoCommand(options: DemoArguments, command: Command): 
   const version = etcdVersionOf(options.etcd, command);
   const steps = stepsOf(options, command);
   checkReport(options, command);
-  const network = networkOf(options, command);
+  const network = parseNetworkArgument(options, command);
   const stopping = new AbortController();
   const running = runUntilStopped({ ...options, ...network }, version, steps, stopping.signal);
   const undo = exitOnSignals(async () => {
@@ -66,7 +66,7 @@ export async function runDemoCommand(options: DemoArguments, command: Command): 
   }
 }
 
-function stepsOf({ steps, size }: DemoArguments, command: Command): readonly Step[] {
+function stepsOf({ steps, size }: DemoArguments, command: Command): readonly DemoStep[] {
   const parsed = steps === undefined ? defaultSteps(size) : parseSteps(steps);
   const planned = 'invalid' in parsed ? parsed : planDemoSteps(parsed, size);
   return 'invalid' in planned ? command.error(`--steps ${planned.invalid}`) : planned;
@@ -85,9 +85,9 @@ function checkReport({ json }: DemoArguments, command: Command): void {
 const STDOUT = '-';
 
 async function runUntilStopped(
-  options: DemoArguments & ReturnType<typeof networkOf>,
+  options: DemoArguments & ReturnType<typeof parseNetworkArgument>,
   version: EtcdVersion,
-  steps: readonly Step[],
+  steps: readonly DemoStep[],
   signal: AbortSignal,
 ): Promise<number> {
   const etcd = await etcdForCommand('demo', version, signal);
@@ -182,7 +182,7 @@ export function startDemoBackup(folder: string, version: EtcdVersion, etcd: Etcd
   const opened = openStore({ kind: 'folder', folder: join(folder, BACKUPS) });
   const named = fetchSnapshot(folder, signal).then(({ name }) => name);
   const running = Promise.all([opened, named]).then(([store, name]) =>
-    archiveLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
+    backUpClusterContinuously({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
   );
   running.catch(begun.reject);
   return {

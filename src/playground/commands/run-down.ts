@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { notRunningError, sendCommand } from '../local/control-client.ts';
@@ -26,7 +26,7 @@ type StopResult = {
  */
 export function runDown(options: DownArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const result = await stopLocalCluster(folder, signal);
     const exists = existsSync(pathsOf(folder).clusterFile);
     if (!result.stopped && result.orphansEnded === 0 && !(options.purge && exists)) {

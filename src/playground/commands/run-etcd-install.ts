@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import type { ProgressStream } from '../../runtime/terminal/progress-line.ts';
@@ -140,7 +140,7 @@ export function runEtcdInstall(
   if ('invalid' in versions) {
     command.error(versions.invalid);
   }
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const found: EtcdBinaries[] = [];
     try {
       // Install one version at a time, because a single build already uses all cores.

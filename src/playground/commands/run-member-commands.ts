@@ -6,7 +6,7 @@ import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
 import { ORDINAL_MAX, ordinalOfPodName, podNameOf } from '../../model/member-names-and-urls.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { chooseMember } from '../demo/choose-member.ts';
 import type { MemberSelector } from '../demo/demo-steps.ts';
@@ -28,7 +28,7 @@ export type ScaleArguments = ClusterArguments & { readonly wait: boolean };
  */
 export function runScale(replicas: number, options: ScaleArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const before = await fetchSnapshot(folder, signal);
     const startedMs = performance.now();
     await sendCommand(folder, { command: 'scale', replicas }, signal);
@@ -70,7 +70,7 @@ export function runKill(
   checkMemberArgument(member, command);
   const folder = stateFolderOf(options.state, process.env);
   const signalName = KILL_SIGNALS.find((name) => name === `SIG${options.signal}`) ?? 'SIGKILL';
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const { ordinal, name } = await resolveMemberArgument(member, folder, signal);
     const answer = v.safeParse(
       answerSchema,
@@ -96,7 +96,7 @@ export function runKill(
 export function runWipe(member: string, options: ClusterArguments, command: Command): Promise<number> {
   checkMemberArgument(member, command);
   const folder = stateFolderOf(options.state, process.env);
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const { ordinal, name, volume } = await resolveMemberArgument(member, folder, signal);
     await sendCommand(folder, { command: 'wipe', ordinal }, signal);
     printResult(options.output, { name, ordinal, volume }, `${name}: wiped the volume ${volume}\n`);
@@ -112,7 +112,7 @@ export type FormArguments = ClusterArguments & { readonly without: readonly stri
  */
 export function runForm(options: FormArguments, command: Command): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const { name } = await fetchSnapshot(folder, signal);
     const ordinals = options.without.map((member) => parseAbsentMember(member, name, command));
     await sendCommand(folder, { command: 'form', without: ordinals }, signal);

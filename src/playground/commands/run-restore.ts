@@ -7,7 +7,7 @@ import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
 import { folderOf } from '../../backup-catalog/backup-names.ts';
 import type { Survivor } from '../../model/surviving-member.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { assertRecoverable, localClusterFacts } from '../local/cluster-state-for-restore.ts';
 import { desiredSizeOf } from '../local/fake-api-state.ts';
@@ -17,22 +17,22 @@ import {
   type RestoreDataDeps,
   type RestoreDataTarget,
   readState,
-  restoreData,
+  restoreLocalCluster,
   rollBackAbandonedRestore,
 } from '../local/restore-local-cluster.ts';
 import { checkEtcdVersion, openExisting, openState } from '../local/state-directory.ts';
 import { parseBackupLocation } from './backup-location.ts';
 import {
-  type BackupPick,
   buildLocalData,
   buildLocalDataFromSurvivor,
+  type LocalBackupPick,
 } from './build-restored-data-directory.ts';
 import { stopLocalCluster } from './run-down.ts';
 import { etcdForCommand } from './run-etcd-install.ts';
 import { runUp } from './run-up.ts';
 import { type ClusterArguments, stateFolderOf } from './state-folder.ts';
 
-export type RestoreArguments = ClusterArguments & {
+export type LocalRestoreArguments = ClusterArguments & {
   readonly revision?: number;
   /** In milliseconds since the epoch. */
   readonly time?: number;
@@ -44,7 +44,11 @@ export type RestoreArguments = ClusterArguments & {
  * Restores the cluster and returns the exit code.
  * @throws if the backup is unusable, in which case the cluster is unchanged
  */
-export async function runRestore(text: string, options: RestoreArguments, command: Command): Promise<number> {
+export async function runRestore(
+  text: string,
+  options: LocalRestoreArguments,
+  command: Command,
+): Promise<number> {
   const { revision, time, history } = options;
   const isPointInTime = revision !== undefined || time !== undefined || history !== undefined;
   const backup = parseBackupLocation(text, process.env);
@@ -56,14 +60,14 @@ export async function runRestore(text: string, options: RestoreArguments, comman
     command.error(`"${text}" is a directory; specify the point in time to restore with --revision or --time`);
   }
   const folder = stateFolderOf(options.state, process.env);
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const { file } = openState(pathsOf(folder), {}, Date.now());
     const version = checkEtcdVersion(file.etcdVersion);
     const etcd = await etcdForCommand('restore', version, signal);
     if (etcd === undefined) {
       return EXIT.failure;
     }
-    const pick: BackupPick =
+    const pick: LocalBackupPick =
       isPointInTime || backup === undefined
         ? pointInTimeOf(file.name, options)
         : { kind: 'named', name: backup.file };
@@ -85,7 +89,7 @@ export async function runRestore(text: string, options: RestoreArguments, comman
   });
 }
 
-function pointInTimeOf(cluster: string, { revision, time, history }: RestoreArguments): BackupPick {
+function pointInTimeOf(cluster: string, { revision, time, history }: LocalRestoreArguments): LocalBackupPick {
   return {
     kind: 'newest',
     folder: folderOf({ namespace: null, name: cluster }),
@@ -101,7 +105,7 @@ function pointInTimeOf(cluster: string, { revision, time, history }: RestoreArgu
  */
 export function runRecover(options: ClusterArguments, command: Command): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     const paths = pathsOf(folder);
     const { file, api } = openExisting(paths);
     await rollBackAbandonedRestore(folder);
@@ -149,5 +153,5 @@ function replaceData(
       );
     }
   };
-  return restoreData(folder, { ...source, stop, start }, signal);
+  return restoreLocalCluster(folder, { ...source, stop, start }, signal);
 }

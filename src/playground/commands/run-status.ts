@@ -2,19 +2,19 @@ import { type MissingVoters, missingText } from '../../model/voters-without-pods
 import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { LiveScreen } from '../../runtime/terminal/live-screen.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { type Paint, paintFor, type Style } from '../../runtime/terminal/text-colors.ts';
-import type { MemberRole } from '../demo/member-states.ts';
+import type { DemoMemberRole } from '../demo/member-states.ts';
 import { type ClusterSnapshot, snapshotUnsupervised } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
-import { type MemberReport, type StatusReport, statusReportOf } from './status-report.ts';
+import { type LocalMemberReport, type StatusReport, statusReportOf } from './status-report.ts';
 
-export type StatusArguments = ClusterArguments & { readonly watch: boolean; readonly json: boolean };
+export type LocalStatusArguments = ClusterArguments & { readonly watch: boolean; readonly json: boolean };
 
 const WATCH_MS = 1_000;
 
@@ -22,11 +22,11 @@ const WATCH_MS = 1_000;
  * Implements `quorate status` and returns the exit code.
  * @throws LocalClusterError the same errors as `fetchSnapshot`
  */
-export function runStatus(options: StatusArguments): Promise<number> {
+export function runStatus(options: LocalStatusArguments): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
   const paint = paintFor(process.stdout, process.env);
   const textOf = (report: StatusReport): string => renderStatus(report, paint, stateFlagOf(options.state));
-  return interruptible(async (signal) => {
+  return abortOnInterrupt(async (signal) => {
     if (options.watch) {
       await watch(async () => textOf(statusReportOf(await loadSnapshot(folder, signal))), signal);
       return EXIT.ok;
@@ -79,7 +79,7 @@ function linesFor(text: string, rows: number): readonly string[] {
   return Array.from({ length: rows }, (_, row) => lines[row] ?? '');
 }
 
-const STYLES: Readonly<Record<MemberRole, Style>> = {
+const STYLES: Readonly<Record<DemoMemberRole, Style>> = {
   leader: 'good',
   voter: 'good',
   learner: 'busy',
@@ -133,7 +133,7 @@ function membersTable({ members }: StatusReport, paint: Paint): string {
   );
 }
 
-function rowOf(member: MemberReport, paint: Paint): string[] {
+function rowOf(member: LocalMemberReport, paint: Paint): string[] {
   const { name, role, pids, address, raftIndex, decision, reason, silent } = member;
   return [
     name,

@@ -9,10 +9,10 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { plainView } from '../demo/demo-view.ts';
-import { entryOfEvent, entryOfLine, type TimelineEntry } from '../demo/event-display-lines.ts';
+import { type DisplayLine, formatAgentLine, formatEventLine } from '../demo/event-display-lines.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
@@ -23,7 +23,7 @@ import { rollBackAbandonedRestore } from '../local/restore-local-cluster.ts';
 import { type LocalClusterSettings, openState, unwritableStateError } from '../local/state-directory.ts';
 import { runningSupervisor } from '../local/supervisor-processes.ts';
 import { etcdVersionOf } from './etcd-version-arguments.ts';
-import { networkOf } from './network-argument.ts';
+import { parseNetworkArgument } from './network-argument.ts';
 import { agentProgram, thisProgram } from './program-paths.ts';
 import { etcdForCommand } from './run-etcd-install.ts';
 import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
@@ -48,7 +48,7 @@ export async function runUp(options: UpArguments, command: Command): Promise<num
   const folder = stateFolderOf(options.state, process.env);
   const settings = settingsOf(options, command);
   const { version, name } = inspectStateDirectory(folder, settings);
-  const etcd = await interruptible((signal) => etcdForCommand('up', version, signal));
+  const etcd = await abortOnInterrupt((signal) => etcdForCommand('up', version, signal));
   if (etcd === undefined) {
     return EXIT.failure;
   }
@@ -58,7 +58,7 @@ export async function runUp(options: UpArguments, command: Command): Promise<num
   if (options.foreground) {
     return supervise(folder, name, settings, etcd);
   }
-  return interruptible((signal) => startInBackground(folder, etcd, options, signal));
+  return abortOnInterrupt((signal) => startInBackground(folder, etcd, options, signal));
 }
 
 function settingsOf(options: UpArguments, command: Command): LocalClusterSettings {
@@ -66,7 +66,7 @@ function settingsOf(options: UpArguments, command: Command): LocalClusterSetting
   return {
     ...(size === undefined ? {} : { size }),
     ...(etcd === undefined ? {} : { etcdVersion: etcd }),
-    ...networkOf(options, command),
+    ...parseNetworkArgument(options, command),
   };
 }
 
@@ -214,7 +214,7 @@ async function supervise(
   etcd: EtcdBinaries,
 ): Promise<number> {
   const view = plainView((line) => process.stdout.write(line), Date.now());
-  const print = (entry: TimelineEntry | undefined): void => {
+  const print = (entry: DisplayLine | undefined): void => {
     if (entry !== undefined) {
       view.addEntry(entry);
     }
@@ -226,8 +226,8 @@ async function supervise(
       folder,
       keep: true,
       agentEntry: [agentProgram()],
-      onEvent: (event) => print(entryOfEvent(event, name)),
-      onAgentLine: (ordinal, line) => print(entryOfLine(`${name}-${ordinal}`, line, Date.now())),
+      onEvent: (event) => print(formatEventLine(event, name)),
+      onAgentLine: (ordinal, line) => print(formatAgentLine(`${name}-${ordinal}`, line, Date.now())),
     },
     { findEtcd: () => Promise.resolve(etcd.etcd), environment: process.env },
     stopping.signal,

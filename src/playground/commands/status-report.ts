@@ -4,9 +4,9 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import { type MissingVoters, missingVoters } from '../../model/voters-without-pods.ts';
 import {
+  type DemoMemberRole,
   type DemoMemberState,
   isAboutThisEtcd,
-  type MemberRole,
   type MemberStates,
   roleOf,
 } from '../demo/member-states.ts';
@@ -33,13 +33,13 @@ export type StatusReport = {
   readonly formation: string | null;
   /** The client URLs of the members whose Pods exist and are not being deleted. */
   readonly endpoints: readonly string[];
-  readonly members: readonly MemberReport[];
+  readonly members: readonly LocalMemberReport[];
 };
 
-export type MemberReport = {
+export type LocalMemberReport = {
   readonly name: string;
   readonly ordinal: number;
-  readonly role: MemberRole;
+  readonly role: DemoMemberRole;
   readonly address: string;
   readonly peerUrl: string;
   readonly clientUrl: string;
@@ -106,7 +106,7 @@ export function memberStatesOf(snapshot: ClusterSnapshot): MemberStates {
   return new Map(snapshot.members.map((member) => [member.ordinal, memberStateOf(member)]));
 }
 
-function memberReportOf(member: MemberSnapshot, statuses: readonly AgentStatus[]): MemberReport {
+function memberReportOf(member: MemberSnapshot, statuses: readonly AgentStatus[]): LocalMemberReport {
   const { name, ordinal, address, peerUrl, clientUrl, agentUrl, podUid, volume, dataFolder, word } = member;
   const status = word.kind === 'answers' ? word.status : null;
   const isCurrent = status !== null && isAboutThisEtcd(status, member.etcd.startedAtMs);
@@ -140,7 +140,7 @@ function memberReportOf(member: MemberSnapshot, statuses: readonly AgentStatus[]
  * Returns the role of a member whose agent does not respond. Its etcd may still be serving, so if the peer port is
  * open, the role is taken from the member lists of the other agents.
  */
-function inferRole(member: MemberSnapshot, statuses: readonly AgentStatus[]): MemberRole {
+function inferRole(member: MemberSnapshot, statuses: readonly AgentStatus[]): DemoMemberRole {
   if (member.etcd.pid === null) {
     return 'down';
   }

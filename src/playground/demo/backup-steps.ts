@@ -6,13 +6,13 @@
 import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { SupervisedCluster } from '../local/local-cluster.ts';
 import type { BuiltRevision, RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
-import type { Writer } from './continuous-write-client.ts';
+import type { ContinuousWriteClient } from './continuous-write-client.ts';
 import type { BackupStep } from './demo-steps.ts';
 import type { KeyHistoryApi, KeyValueApi } from './etcd3-key-value-api.ts';
 import { endpointsOf, membersOf, roleOf } from './member-states.ts';
 import { killEtcds } from './run-step.ts';
-import type { MemberWatch } from './track-member-states.ts';
-import { readBack } from './verify-acknowledged-writes.ts';
+import type { MemberStateTracker } from './track-member-states.ts';
+import { verifyAcknowledgedWrites } from './verify-acknowledged-writes.ts';
 import { DEMO_KEYS, type WriteLedger } from './write-ledger.ts';
 
 /** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
@@ -34,8 +34,8 @@ export type BackupStepsDeps = {
     SupervisedCluster,
     'replicas' | 'scale' | 'killContainer' | 'restoreData' | 'wipeVolume' | 'template'
   >;
-  readonly watch: MemberWatch;
-  readonly writer: Writer;
+  readonly watch: MemberStateTracker;
+  readonly writer: ContinuousWriteClient;
   readonly ledger: WriteLedger;
   readonly api: KeyValueApi;
   readonly history: KeyHistoryApi;
@@ -123,7 +123,7 @@ export class BackupSteps {
       ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
       after = ledger.expected();
     });
-    const read = await readBack(api, endpointsOf(watch.states), after, signal);
+    const read = await verifyAcknowledgedWrites(api, endpointsOf(watch.states), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;
       throw new Error(`failed to verify the restore of revision ${revision}: ${why}`);

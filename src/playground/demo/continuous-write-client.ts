@@ -28,7 +28,7 @@ type WriterDeps = {
   readonly onUnanswered: (endpoint: string, why: string) => void;
 };
 
-export class Writer {
+export class ContinuousWriteClient {
   readonly #deps: WriterDeps;
   #nextAcknowledgment = Promise.withResolvers<void>();
   #nextNumber = 1;

@@ -9,13 +9,13 @@
  */
 
 import type { Paint, Style } from '../../runtime/terminal/text-colors.ts';
-import type { TimelineEntry, Tone } from './event-display-lines.ts';
-import { type DemoMemberState, type MemberRole, roleOf } from './member-states.ts';
+import type { DisplayLine, Tone } from './event-display-lines.ts';
+import { type DemoMemberRole, type DemoMemberState, roleOf } from './member-states.ts';
 import type { WriteTotals } from './write-ledger.ts';
 
 export type DashboardMember = {
   readonly name: string;
-  readonly role: MemberRole;
+  readonly role: DemoMemberRole;
   readonly raftIndex: string;
   readonly version: string;
   readonly etcdPid: number | null;
@@ -44,7 +44,7 @@ export type DashboardState = {
   readonly steps: readonly DashboardStep[];
   readonly writes: WriteTotals & { readonly isPaused: boolean };
   /** The oldest entry is first. */
-  readonly timeline: readonly TimelineEntry[];
+  readonly timeline: readonly DisplayLine[];
 };
 
 /** Converts the state of a member to a dashboard row. */
@@ -130,7 +130,7 @@ const TONE_STYLES: Readonly<Record<Tone, Style | undefined>> = {
   step: 'title',
 };
 
-function entryLine({ atMs, who, text, tone }: TimelineEntry, state: DashboardState): Line {
+function entryLine({ atMs, who, text, tone }: DisplayLine, state: DashboardState): Line {
   const style = TONE_STYLES[tone];
   const seconds = ((atMs - state.startedAtMs) / 1000).toFixed(1);
   return [
@@ -201,7 +201,7 @@ type RoleStyle = {
   readonly label?: string;
 };
 
-const ROLES: Readonly<Record<MemberRole, RoleStyle>> = {
+const ROLES: Readonly<Record<DemoMemberRole, RoleStyle>> = {
   leader: { mark: '◆', style: 'good' },
   voter: { mark: '●', style: 'good' },
   learner: { mark: '◐', style: 'busy' },

@@ -2,15 +2,15 @@
 
 import { podNameOf } from '../../model/member-names-and-urls.ts';
 import type { AgentLine } from '../local/agent-log.ts';
-import type { ClusterEvent } from '../local/cluster-event.ts';
+import type { LocalClusterEvent } from '../local/cluster-event.ts';
 import { type DashboardState, type DashboardStep, dashboardMemberOf } from './dashboard.ts';
-import type { Step } from './demo-steps.ts';
+import type { DemoStep } from './demo-steps.ts';
 import type { DemoView } from './demo-view.ts';
-import { entryOfEvent, entryOfLine, type TimelineEntry, type Tone } from './event-display-lines.ts';
+import { type DisplayLine, formatAgentLine, formatEventLine, type Tone } from './event-display-lines.ts';
 import { membersOf } from './member-states.ts';
 import { MembershipCallCount } from './membership-call-count.ts';
 import type { RunStepsDeps, StepDeadline, StepProgress } from './run-demo-steps.ts';
-import { MemberWatch } from './track-member-states.ts';
+import { MemberStateTracker } from './track-member-states.ts';
 
 /** Write gaps of at least this length appear in the timeline. */
 const GAP_MS_MIN = 250;
@@ -22,36 +22,36 @@ const TIMELINE_MAX = 200;
 export const DEMO_CLUSTER = 'demo';
 
 export class DemoEventRouter {
-  readonly watch = new MemberWatch();
+  readonly watch = new MemberStateTracker();
   readonly calls = new MembershipCallCount(() => performance.now());
   /** When the demo started, on the monotonic clock. */
   readonly startedMs = performance.now();
   /** The deadline of the current step, which restart backoffs extend. */
   deadline: StepDeadline | undefined;
   readonly #startedAtMs = Date.now();
-  readonly #steps: readonly Step[];
+  readonly #steps: readonly DemoStep[];
   readonly #view: DemoView;
   /** The progress of the steps that have begun, by index. */
   readonly #progress: StepProgress[] = [];
-  readonly #timeline: TimelineEntry[] = [];
+  readonly #timeline: DisplayLine[] = [];
   #clusterId: string | null = null;
 
-  constructor(steps: readonly Step[], view: DemoView) {
+  constructor(steps: readonly DemoStep[], view: DemoView) {
     this.#steps = steps;
     this.#view = view;
   }
 
-  recordEvent(event: ClusterEvent): void {
+  recordEvent(event: LocalClusterEvent): void {
     this.watch.recordEvent(event);
     if (event.kind === 'container-waiting') {
       this.deadline?.extend(event.delayMs);
     }
-    this.#addEntry(entryOfEvent(event, DEMO_CLUSTER));
+    this.#addEntry(formatEventLine(event, DEMO_CLUSTER));
   }
 
   recordLogLine(ordinal: number, line: AgentLine): void {
     this.calls.recordLogLine(line);
-    const entry = entryOfLine(`${DEMO_CLUSTER}-${ordinal}`, line, Date.now());
+    const entry = formatAgentLine(`${DEMO_CLUSTER}-${ordinal}`, line, Date.now());
     if (entry !== undefined) {
       this.#addEntry(entry);
     }
@@ -120,7 +120,7 @@ export class DemoEventRouter {
     this.#addEntry({ atMs: Date.now(), who, text, tone, isMajor: tone !== 'plain' });
   }
 
-  #addEntry(entry: TimelineEntry): void {
+  #addEntry(entry: DisplayLine): void {
     this.#timeline.push(entry);
     this.#timeline.splice(0, this.#timeline.length - TIMELINE_MAX);
     this.#view.addEntry(entry);

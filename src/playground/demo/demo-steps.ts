@@ -32,15 +32,15 @@ type StepAction =
   | { readonly kind: 'recover' };
 
 /** An action and its original text, such as `scale:5`. */
-export type Step = StepAction & { readonly text: string };
+export type DemoStep = StepAction & { readonly text: string };
 
 /** A step that targets one member. */
-export type MemberStep = Extract<Step, { readonly who: MemberSelector }>;
+export type MemberStep = Extract<DemoStep, { readonly who: MemberSelector }>;
 
 /** A step that replaces the cluster's data, or prepares for that. */
-export type BackupStep = Extract<Step, { readonly kind: 'backup' | 'delete' | 'restore' | 'recover' }>;
+export type BackupStep = Extract<DemoStep, { readonly kind: 'backup' | 'delete' | 'restore' | 'recover' }>;
 
-export function isBackupStep(step: Step): step is BackupStep {
+export function isBackupStep(step: DemoStep): step is BackupStep {
   return ['backup', 'delete', 'restore', 'recover'].includes(step.kind);
 }
 
@@ -76,12 +76,12 @@ export const STEP_HELP = [
 ] as const;
 
 /** Parses a list of steps such as `form,scale:5,kill:leader`. `invalid` is an error sentence for the user. */
-export function parseSteps(text: string): readonly Step[] | { readonly invalid: string } {
+export function parseSteps(text: string): readonly DemoStep[] | { readonly invalid: string } {
   const words = text.split(',').map((word) => word.trim());
   if (words.length > STEPS_MAX) {
     return { invalid: `has ${words.length} steps, but the maximum is ${STEPS_MAX}.` };
   }
-  const steps: Step[] = [];
+  const steps: DemoStep[] = [];
   for (const [index, word] of words.entries()) {
     const action = parseAction(word);
     if ('invalid' in action) {
@@ -166,7 +166,7 @@ const SIZE_MIN_TO_LOSE_A_DISK = 3;
  * Returns the default steps: add two members, kill the leader, wipe a follower, remove two members, scale down to one
  * and back, hibernate and resume, and restart all Pods.
  */
-export function defaultSteps(size: number): readonly Step[] {
+export function defaultSteps(size: number): readonly DemoStep[] {
   const base = Math.max(size, SIZE_MIN_TO_LOSE_A_DISK);
   const other = base + 2 <= ORDINAL_MAX + 1 ? base + 2 : base - 2;
   return [
@@ -183,7 +183,7 @@ export function defaultSteps(size: number): readonly Step[] {
   ];
 }
 
-function scaleTo(replicas: number): Step {
+function scaleTo(replicas: number): DemoStep {
   return { kind: 'scale', replicas, text: `scale:${replicas}` };
 }
 
@@ -192,10 +192,10 @@ function scaleTo(replicas: number): Step {
  * `form` if it is missing. `invalid` is an error sentence for the user.
  */
 export function planDemoSteps(
-  steps: readonly Step[],
+  steps: readonly DemoStep[],
   size: number,
-): readonly Step[] | { readonly invalid: string } {
-  const planned: readonly Step[] =
+): readonly DemoStep[] | { readonly invalid: string } {
+  const planned: readonly DemoStep[] =
     steps[0]?.kind === 'form' ? steps : [{ kind: 'form', text: 'form' }, ...steps];
   let before: Sizes = { now: size, members: size };
   let stored: Restorable = 'nothing';
@@ -211,7 +211,7 @@ export function planDemoSteps(
 }
 
 /** Returns the number of members after `steps`. If the cluster is then hibernated, this is the size that resumes it. */
-export function memberCountAfter(steps: readonly Step[], size: number): number {
+export function memberCountAfter(steps: readonly DemoStep[], size: number): number {
   return steps.reduce<Sizes>(sizesAfter, { now: size, members: size }).members;
 }
 
@@ -221,14 +221,14 @@ type Sizes = {
   readonly members: number;
 };
 
-function sizesAfter(before: Sizes, step: Step): Sizes {
+function sizesAfter(before: Sizes, step: DemoStep): Sizes {
   if (step.kind !== 'scale') {
     return before;
   }
   return { now: step.replicas, members: step.replicas === 0 ? before.members : step.replicas };
 }
 
-function problemOf(step: Step, index: number, { now: size, members }: Sizes): string | undefined {
+function problemOf(step: DemoStep, index: number, { now: size, members }: Sizes): string | undefined {
   switch (step.kind) {
     case 'form':
       return index === 0 ? undefined : 'form can only be the first step, because a cluster forms only once';
@@ -272,7 +272,7 @@ function problemOfMember(step: MemberStep, size: number): string | undefined {
 /** What can be restored: nothing, any revision since a backup, or also the state before a deletion. */
 type Restorable = 'nothing' | 'changes' | 'deletion';
 
-function storedAfter(before: Restorable, { kind }: Step): Restorable {
+function storedAfter(before: Restorable, { kind }: DemoStep): Restorable {
   switch (kind) {
     case 'backup':
       return 'changes';
@@ -286,7 +286,7 @@ function storedAfter(before: Restorable, { kind }: Step): Restorable {
   }
 }
 
-function problemOfHistory(step: Step, stored: Restorable): string | undefined {
+function problemOfHistory(step: DemoStep, stored: Restorable): string | undefined {
   if (step.kind === 'backup') {
     return stored === 'nothing'
       ? undefined

@@ -2,10 +2,10 @@
 import { LiveScreen, type ScreenStream } from '../../runtime/terminal/live-screen.ts';
 import type { Paint } from '../../runtime/terminal/text-colors.ts';
 import { type DashboardState, renderDemoDashboard } from './dashboard.ts';
-import type { TimelineEntry } from './event-display-lines.ts';
+import type { DisplayLine } from './event-display-lines.ts';
 
 export type DemoView = {
-  readonly addEntry: (entry: TimelineEntry) => void;
+  readonly addEntry: (entry: DisplayLine) => void;
   /** Displays the state that `dashboard` returns, until `stop` is called. */
   readonly start: (dashboard: () => DashboardState) => void;
   /** Restores the terminal. It is safe to call twice. */

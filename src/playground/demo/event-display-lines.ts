@@ -3,13 +3,13 @@ import * as v from 'valibot';
 import type { DecisionKind } from '../../model/agent-decision.ts';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
 import type { AgentLine } from '../local/agent-log.ts';
-import type { ClusterEvent } from '../local/cluster-event.ts';
+import type { LocalClusterEvent } from '../local/cluster-event.ts';
 import type { Exit } from '../local/container-process.ts';
 import { membershipCallIn } from './membership-call-count.ts';
 
 export type Tone = 'plain' | 'good' | 'bad' | 'call' | 'step';
 
-export type TimelineEntry = {
+export type DisplayLine = {
   /** Milliseconds since the epoch. */
   readonly atMs: number;
   /** The subject of the entry: a member's name, `cluster`, `client` or `demo`. */
@@ -20,15 +20,15 @@ export type TimelineEntry = {
   readonly isMajor?: boolean;
 };
 
-type EntryContent = Omit<TimelineEntry, 'atMs' | 'who'>;
+type EntryContent = Omit<DisplayLine, 'atMs' | 'who'>;
 
 /** Returns the entry for a supervisor event. `cluster` is the name of the StatefulSet. */
-export function entryOfEvent(event: ClusterEvent, cluster: string): TimelineEntry {
+export function formatEventLine(event: LocalClusterEvent, cluster: string): DisplayLine {
   const who = 'ordinal' in event ? `${cluster}-${event.ordinal}` : 'cluster';
   return { atMs: event.atMs, who, ...describeEvent(event) };
 }
 
-function describeEvent(event: ClusterEvent): EntryContent {
+function describeEvent(event: LocalClusterEvent): EntryContent {
   switch (event.kind) {
     case 'scaled':
       return { text: `desired size ${event.replicasBefore} → ${event.replicas}`, tone: 'step' };
@@ -93,7 +93,7 @@ const MAJOR_DECISIONS: ReadonlySet<string> = new Set<DecisionKind>([
 ]);
 
 /** Returns the entry for a line of an agent's log, or undefined for most lines. */
-export function entryOfLine(who: string, line: AgentLine, atMs: number): TimelineEntry | undefined {
+export function formatAgentLine(who: string, line: AgentLine, atMs: number): DisplayLine | undefined {
   const call = membershipCallIn(line);
   if (call !== undefined) {
     const tone = call.outcome === 'done' ? 'call' : 'bad';

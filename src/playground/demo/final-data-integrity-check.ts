@@ -1,7 +1,7 @@
 /** The checks after the last step: no write is lost, all members have the same data, and they form one cluster. */
 
 import { readFileSync } from 'node:fs';
-import { hashVerdictOf } from '../../adapters/etcd/compare-member-hashes.ts';
+import { compareMemberHashes } from '../../adapters/etcd/compare-member-hashes.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { peerUrlOf } from '../../model/member-names-and-urls.ts';
@@ -10,7 +10,7 @@ import { errorText } from '../../runtime/error-text.ts';
 import type { KeyValueApi } from './etcd3-key-value-api.ts';
 import { endpointsOf, membersOf } from './member-states.ts';
 import { type RunStepsDeps, waitForHealthyCluster } from './run-demo-steps.ts';
-import { readBack } from './verify-acknowledged-writes.ts';
+import { verifyAcknowledgedWrites } from './verify-acknowledged-writes.ts';
 
 export type FinalCheck = {
   readonly givenUp: number;
@@ -54,7 +54,7 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
   const endpoints = endpointsOf(watch.states);
   const expected = ledger.expected();
   const undone = ledger.acknowledged.filter((number) => !expected.has(number));
-  const read = await readBack(deps.api, endpoints, expected, signal);
+  const read = await verifyAcknowledgedWrites(deps.api, endpoints, expected, signal);
   signal.throwIfAborted();
   const agentRssBytes = membersOf(watch.states).flatMap(({ agentPid }) =>
     agentPid === null ? [] : [residentBytesOf(agentPid) ?? []].flat(),
@@ -67,7 +67,7 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
     problems.push(`${read.lost} of ${expected.total} acknowledged writes were lost`);
   }
   if (undone.total > 0) {
-    const gone = await readBack(deps.api, endpoints, undone, signal);
+    const gone = await verifyAcknowledgedWrites(deps.api, endpoints, undone, signal);
     const left = gone.kind === 'read' ? undone.total - gone.lost : 'an unknown number';
     if (left !== 0) {
       problems.push(
@@ -140,7 +140,7 @@ export async function compareHashes(
   if (unread !== undefined) {
     return { kind: 'unknown', why: unread.unread };
   }
-  switch (hashVerdictOf(read)) {
+  switch (compareMemberHashes(read)) {
     case 'equal':
       return { kind: 'equal', hash: read[0]?.hash ?? 0 };
     case 'unequal':

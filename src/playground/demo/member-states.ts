@@ -4,7 +4,7 @@
  */
 
 import type { AgentStatus } from '../../model/agent-status.ts';
-import type { ClusterEvent } from '../local/cluster-event.ts';
+import type { LocalClusterEvent } from '../local/cluster-event.ts';
 
 export type DemoMemberState = {
   readonly ordinal: number;
@@ -28,7 +28,7 @@ export type DemoMemberState = {
 export type MemberStates = ReadonlyMap<number, DemoMemberState>;
 
 /** Returns the member states after `event`. */
-export function applyMemberEvent(states: MemberStates, event: ClusterEvent): MemberStates {
+export function applyMemberEvent(states: MemberStates, event: LocalClusterEvent): MemberStates {
   switch (event.kind) {
     case 'pod-created':
       return withMember(states, newMember(event.ordinal, event.podUid));
@@ -135,7 +135,7 @@ function updateMember(
 }
 
 /** A member's current role, as it is shown to the user. */
-export type MemberRole =
+export type DemoMemberRole =
   | 'leader'
   | 'voter'
   | 'learner'
@@ -159,7 +159,7 @@ export function roleOf({
   etcdStartedAtMs,
   agentPid,
   status,
-}: DemoMemberState): MemberRole {
+}: DemoMemberState): DemoMemberRole {
   if (etcdPid === null) {
     return 'down';
   }
@@ -172,7 +172,7 @@ export function roleOf({
   return isAboutThisEtcd(status, etcdStartedAtMs) ? roleOfEtcd(status.etcd) : 'starting';
 }
 
-function roleOfEtcd(etcd: AgentStatus['etcd']): MemberRole {
+function roleOfEtcd(etcd: AgentStatus['etcd']): DemoMemberRole {
   switch (etcd.state) {
     case 'absent':
     case 'gate-unusable':

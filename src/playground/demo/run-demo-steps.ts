@@ -8,7 +8,7 @@ import type { LocalCluster } from '../local/local-cluster.ts';
 import type { BackupSteps } from './backup-steps.ts';
 import { type DesiredMember, findMemberProblems, verifyMemberLists } from './cluster-health.ts';
 import type { StepReport } from './demo-report.ts';
-import { isBackupStep, type Step } from './demo-steps.ts';
+import { type DemoStep, isBackupStep } from './demo-steps.ts';
 import { membersOf } from './member-states.ts';
 import { type MembershipCallCount, totalOf } from './membership-call-count.ts';
 import { runStep, type StepDeps } from './run-step.ts';
@@ -54,7 +54,7 @@ const SETTLE_MS = 5_500;
  * is aborted.
  */
 export async function runDemoSteps(
-  steps: readonly Step[],
+  steps: readonly DemoStep[],
   deps: RunStepsDeps,
   signal: AbortSignal,
 ): Promise<readonly StepReport[]> {
@@ -74,7 +74,12 @@ export async function runDemoSteps(
   return reports;
 }
 
-async function settle(step: Step, index: number, deps: RunStepsDeps, signal: AbortSignal): Promise<number> {
+async function settle(
+  step: DemoStep,
+  index: number,
+  deps: RunStepsDeps,
+  signal: AbortSignal,
+): Promise<number> {
   if (!deps.settle || step.kind === 'form' || step.kind === 'wait' || isBackupStep(step)) {
     return 0;
   }
@@ -90,7 +95,7 @@ async function settle(step: Step, index: number, deps: RunStepsDeps, signal: Abo
 }
 
 async function measureStep(
-  step: Step,
+  step: DemoStep,
   index: number,
   settledMs: number,
   deps: RunStepsDeps,
@@ -129,7 +134,7 @@ async function measureStep(
 type StepOutcome = Pick<StepReport, 'voters' | 'clusterId' | 'result' | 'problem'>;
 
 async function runToCompletion(
-  step: Step,
+  step: DemoStep,
   deps: RunStepsDeps,
   onChosen: (ordinal: number) => void,
   deadline: StepDeadline,
@@ -197,7 +202,7 @@ function currentProblems({ cluster, watch }: RunStepsDeps): readonly string[] {
   return findMemberProblems(watch.states, desiredMembers(cluster));
 }
 
-function limitOf(step: Step, replicas: number): number {
+function limitOf(step: DemoStep, replicas: number): number {
   switch (step.kind) {
     case 'wait':
       return step.seconds * 1000 + STEP_LIMIT_MS;

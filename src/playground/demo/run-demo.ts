@@ -11,10 +11,10 @@ import { createHttpClient } from '../../runtime/http-client.ts';
 import type { AddressBlock } from '../local/cluster-paths-and-addresses.ts';
 import { startLocalCluster } from '../local/local-cluster.ts';
 import { BackupSteps, type BackupStepsDeps, type DemoBackup } from './backup-steps.ts';
-import { Writer } from './continuous-write-client.ts';
+import { ContinuousWriteClient } from './continuous-write-client.ts';
 import { DEMO_CLUSTER, DemoEventRouter } from './demo-event-router.ts';
 import type { DemoReport, StepReport } from './demo-report.ts';
-import { memberCountAfter, type Step } from './demo-steps.ts';
+import { type DemoStep, memberCountAfter } from './demo-steps.ts';
 import type { DemoView } from './demo-view.ts';
 import {
   createEtcd3KeyHistoryApi,
@@ -36,7 +36,7 @@ export type DemoOptions = {
   /** For example, `3.6.16`. */
   readonly etcdVersion: string;
   /** The steps that `planDemoSteps` returned for `size`. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly DemoStep[];
   readonly seed: number;
   /** See `LocalClusterSettings`. */
   readonly block?: AddressBlock;
@@ -110,7 +110,7 @@ function startClients(router: DemoEventRouter, opened: AsyncDisposableStack): Cl
   const http = opened.adopt(createHttpClient(), (each) => each.close());
   const api = createEtcd3KeyValueApi(clients);
   const ledger = new WriteLedger(performance.now());
-  const writer = new Writer({
+  const writer = new ContinuousWriteClient({
     api,
     ledger,
     nowMs: () => performance.now(),

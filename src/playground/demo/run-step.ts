@@ -6,16 +6,16 @@ import { pause, unlessAborted } from '../../runtime/abort-signals.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 import { chooseMember, findLeader, type MemberAddress } from './choose-member.ts';
-import type { Writer } from './continuous-write-client.ts';
-import type { BackupStep, MemberStep, Step } from './demo-steps.ts';
+import type { ContinuousWriteClient } from './continuous-write-client.ts';
+import type { BackupStep, DemoStep, MemberStep } from './demo-steps.ts';
 import { type DemoMemberState, membersOf } from './member-states.ts';
 import type { Random } from './random.ts';
-import type { MemberWatch } from './track-member-states.ts';
+import type { MemberStateTracker } from './track-member-states.ts';
 
 export type StepDeps = {
   readonly cluster: LocalCluster;
-  readonly watch: MemberWatch;
-  readonly writer: Writer;
+  readonly watch: MemberStateTracker;
+  readonly writer: ContinuousWriteClient;
   readonly maintenance: MaintenanceApi;
   readonly random: Random;
   /** Resolves when the cluster is fully healthy. It is used for waits within a step. */
@@ -29,7 +29,7 @@ const FREEZE_MS = 5_000;
 
 /** Resolves when the step has been applied. Rejects with an error clause if it fails, and if `signal` is aborted. */
 export async function runStep(
-  step: Exclude<Step, BackupStep>,
+  step: Exclude<DemoStep, BackupStep>,
   deps: StepDeps,
   signal: AbortSignal,
 ): Promise<void> {
@@ -108,7 +108,7 @@ function addresses({ watch, cluster }: StepDeps): readonly MemberAddress[] {
 }
 
 async function waitForMember(
-  watch: MemberWatch,
+  watch: MemberStateTracker,
   ordinal: number,
   condition: (member: DemoMemberState | undefined) => boolean,
   signal: AbortSignal,

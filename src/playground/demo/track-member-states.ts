@@ -2,7 +2,7 @@
 
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { pause, unlessAborted } from '../../runtime/abort-signals.ts';
-import type { ClusterEvent } from '../local/cluster-event.ts';
+import type { LocalClusterEvent } from '../local/cluster-event.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import {
   applyAgentStatus,
@@ -17,7 +17,7 @@ const POLL_SECONDS = 1;
 /** An agent needs a few tenths of a second after it starts before it can respond. */
 const RETRY_PAUSE_MS = 100;
 
-export class MemberWatch {
+export class MemberStateTracker {
   #states: MemberStates = new Map();
   #cluster: Pick<LocalCluster, 'agentStatus'> | undefined;
   readonly #polls = new Map<string, AbortController>();
@@ -28,7 +28,7 @@ export class MemberWatch {
   }
 
   /** Records an event. It must be called for every event of the cluster, starting with the first. */
-  recordEvent(event: ClusterEvent): void {
+  recordEvent(event: LocalClusterEvent): void {
     this.#publish(applyMemberEvent(this.#states, event));
     this.#syncPolls();
   }

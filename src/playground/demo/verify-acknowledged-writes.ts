@@ -22,7 +22,7 @@ const TRIES_MAX = 20;
 const RETRY_PAUSE_MS = 250;
 
 /** Reads all keys page by page. If a read fails, it is retried on the next member in `clientUrls`. */
-export async function readBack(
+export async function verifyAcknowledgedWrites(
   api: KeyValueApi,
   clientUrls: readonly string[],
   acknowledged: NumberRanges,

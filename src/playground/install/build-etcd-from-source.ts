@@ -22,7 +22,7 @@ const MODULES = ['server', 'etcdctl', 'etcdutl'] as const;
  * Builds `version` from its Go modules into the cache. A temporary module requires the three etcd modules at exactly
  * that version. `go install PACKAGE@VERSION` rejects them, because their go.mod files have replace directives.
  */
-export async function buildFromGo(
+export async function buildEtcdFromSource(
   version: string,
   deps: InstallDeps,
   signal: AbortSignal,

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { type EtcdVersion, formatEtcdVersion } from '../../model/etcd-version.ts';
 import { binariesFromCache } from './binary-cache.ts';
-import { buildFromGo } from './build-etcd-from-source.ts';
+import { buildEtcdFromSource } from './build-etcd-from-source.ts';
 import { downloadRelease } from './download-release.ts';
 import {
   ETCD_SOURCES,
@@ -48,7 +48,7 @@ type Source = (
 const SOURCES: Readonly<Record<EtcdSource, Source>> = {
   ETCD_BIN: binariesFromEnvironment,
   cache: binariesFromCache,
-  'go-build': buildFromGo,
+  'go-build': buildEtcdFromSource,
   release: downloadRelease,
 };
 

@@ -8,8 +8,8 @@ import {
   type ApiStore,
   configMapNamed,
   deleteStatefulSet,
+  type LocalPod,
   markPodDeleted,
-  type Pod,
   putConfigMap,
   removePod,
   scaleStatefulSet,
@@ -101,7 +101,7 @@ function recordFormWithout(state: ApiState, ordinals: readonly number[], nowMs: 
 }
 
 function signalContainer(
-  pod: Pod,
+  pod: LocalPod,
   kubelet: Kubelet,
   container: ContainerName,
   signal: NodeJS.Signals,
@@ -117,7 +117,7 @@ function signalContainer(
   return pid;
 }
 
-function podAt(store: ApiStore, ordinal: number): Pod {
+function podAt(store: ApiStore, ordinal: number): LocalPod {
   const pods = sortedPods(store.read());
   const pod = pods.find((each) => each.ordinal === ordinal);
   if (pod === undefined) {

@@ -38,7 +38,7 @@ export type ClusterEventData =
   | { readonly kind: 'trouble'; readonly message: string };
 
 /** An event with its timestamp in milliseconds since the epoch. */
-export type ClusterEvent = ClusterEventData & { readonly atMs: number };
+export type LocalClusterEvent = ClusterEventData & { readonly atMs: number };
 
 /** A change to the API objects between two states. */
 type ApiEvent =
@@ -77,7 +77,7 @@ export function apiEventsBetween(before: ApiState, after: ApiState): readonly Ap
   return events;
 }
 
-type Listener = (event: ClusterEvent) => void;
+type Listener = (event: LocalClusterEvent) => void;
 
 export type ClusterEvents = {
   readonly emit: (data: ClusterEventData) => void;

@@ -15,9 +15,9 @@ import {
   pathsOf,
   podAddressOf,
 } from './cluster-paths-and-addresses.ts';
-import { POD_UID_VARIABLE, type PodTemplate } from './container-command-lines.ts';
+import { type LocalPodTemplate, POD_UID_VARIABLE } from './container-command-lines.ts';
 import type { ContainerView } from './container-process.ts';
-import { type ApiState, desiredSizeOf, type Pod, sortedPods } from './fake-api-state.ts';
+import { type ApiState, desiredSizeOf, type LocalPod, sortedPods } from './fake-api-state.ts';
 import { openState } from './state-directory.ts';
 import { argumentsOf, findOrphans, processesWithVariable, realPathOf } from './supervisor-processes.ts';
 
@@ -87,11 +87,11 @@ export type ClusterSnapshot = Readonly<v.InferOutput<typeof clusterSnapshotSchem
 export type MemberSnapshot = Readonly<v.InferOutput<typeof memberSchema>>;
 
 /** The information that a snapshot needs in addition to the API state. */
-type SnapshotSource = Pick<PodTemplate, 'names' | 'paths' | 'block' | 'etcdVersion'> & {
+type SnapshotSource = Pick<LocalPodTemplate, 'names' | 'paths' | 'block' | 'etcdVersion'> & {
   /** See `ClusterSnapshot`. */
   readonly held?: string | undefined;
   /** Returns the state of a Pod's container, or undefined if the container has not been created yet. */
-  readonly containerOf: (pod: Pod, name: ContainerName) => ContainerView | undefined;
+  readonly containerOf: (pod: LocalPod, name: ContainerName) => ContainerView | undefined;
 };
 
 /** Takes a snapshot. It queries all agents in parallel, so that the timeouts of unresponsive agents do not add up. */
@@ -146,7 +146,7 @@ const NOT_STARTED: ContainerView = {
   lastExit: null,
 };
 
-function memberSnapshot(pod: Pod, source: SnapshotSource): Omit<MemberSnapshot, 'word'> {
+function memberSnapshot(pod: LocalPod, source: SnapshotSource): Omit<MemberSnapshot, 'word'> {
   const { names, paths, block, containerOf } = source;
   const { ordinal } = pod;
   const address = podAddressOf(block, ordinal);
@@ -187,7 +187,7 @@ export async function snapshotUnsupervised(
   const agents = processesWithVariable(POD_UID_VARIABLE)
     .map(({ identity: { pid }, value: podUid }) => ({ pid, podUid }))
     .filter(({ pid }) => orphans.includes(pid) && argumentsOf(pid).at(-1) === 'agent');
-  const containerOf = (pod: Pod, container: ContainerName): ContainerView => {
+  const containerOf = (pod: LocalPod, container: ContainerName): ContainerView => {
     const pid =
       container === 'agent'
         ? agents.findLast(({ podUid }) => podUid === pod.uid)?.pid

@@ -16,9 +16,9 @@ import { MARKER_FILE } from '../../model/volume-identity-marker.ts';
 import { apiUrlOf, type ClusterPaths, formationNameOf, pathsOf } from './cluster-paths-and-addresses.ts';
 import {
   type ApiState,
-  type ConfigMap,
   configMapNamed,
   desiredSizeOf,
+  type LocalConfigMap,
   putConfigMap,
 } from './fake-api-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
@@ -135,7 +135,7 @@ const API_MS_MAX = 5_000;
 const RETRY_MS = 50;
 
 /** The supervisor writes each change to the file before it responds, so the file is always current. */
-function openFormation(paths: ClusterPaths): { file: ClusterFile; api: ApiState; configMap: ConfigMap } {
+function openFormation(paths: ClusterPaths): { file: ClusterFile; api: ApiState; configMap: LocalConfigMap } {
   const { file, api } = openExisting(paths);
   const configMap = configMapNamed(api, formationNameOf(file.name));
   if (configMap === undefined) {
@@ -151,7 +151,7 @@ function openFormation(paths: ClusterPaths): { file: ClusterFile; api: ApiState;
  * Reads the formation ConfigMap of the cluster in `folder`.
  * @throws LocalClusterError the same errors as `openExisting`
  */
-export function readFormation(folder: string): ConfigMap {
+export function readFormation(folder: string): LocalConfigMap {
   return openFormation(pathsOf(folder)).configMap;
 }
 

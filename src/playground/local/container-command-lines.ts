@@ -14,7 +14,7 @@ import type { ContainerCommand } from './container-process.ts';
 import { SUPERVISOR_MARK } from './supervisor-processes.ts';
 
 /** The settings that all Pods of a cluster share. */
-export type PodTemplate = {
+export type LocalPodTemplate = {
   readonly names: ClusterNames;
   /** The metadata.uid of the StatefulSet. */
   readonly clusterUid: string;
@@ -45,7 +45,11 @@ export const POD_UID_VARIABLE = 'QUORATE_POD_UID';
 const READ_ONLY_FOLDER = '/proc';
 
 /** Returns the command for a Pod's agent. The agent's configuration documents the variables. */
-export function agentCommand(template: PodTemplate, ordinal: number, podUid: string): ContainerCommand {
+export function agentCommandLine(
+  template: LocalPodTemplate,
+  ordinal: number,
+  podUid: string,
+): ContainerCommand {
   const { names, block, paths } = template;
   return {
     file: process.execPath,
@@ -85,7 +89,7 @@ export function agentCommand(template: PodTemplate, ordinal: number, podUid: str
 /**
  * Returns the command for a Pod's etcd. Its only argument is the path of the gate, which supplies its configuration.
  */
-export function etcdCommand(template: PodTemplate, ordinal: number): ContainerCommand {
+export function etcdCommandLine(template: LocalPodTemplate, ordinal: number): ContainerCommand {
   return {
     file: template.etcdPath,
     args: [`--config-file=${template.paths.gateOf(ordinal)}`],
@@ -99,6 +103,9 @@ export function etcdCommand(template: PodTemplate, ordinal: number): ContainerCo
 }
 
 /** Removes the variables that start with `prefix`, so that a container does not inherit the user's settings for it. */
-function without(prefix: string, environment: PodTemplate['environment']): PodTemplate['environment'] {
+function without(
+  prefix: string,
+  environment: LocalPodTemplate['environment'],
+): LocalPodTemplate['environment'] {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !name.startsWith(prefix)));
 }

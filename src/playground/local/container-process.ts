@@ -64,7 +64,7 @@ const TERMINATION_MESSAGE_BYTES_MAX = 2_048;
 /** How often the log is checked for rotation. The log can exceed its limit between two checks. */
 const TRIM_LOG_MS = 10_000;
 
-export class Container {
+export class ContainerProcess {
   readonly #options: ContainerOptions;
   readonly #ended = Promise.withResolvers<void>();
   #state: ContainerView['state'] = 'created';

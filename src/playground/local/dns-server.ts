@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { withLength } from '../../adapters/dns/udp-tcp-query.ts';
 import { answerQuery, type DnsFault, type DnsTransport, QUERY_BYTES_MAX } from './dns-answer.ts';
-import type { PodRecord, ServicePort } from './dns-zone.ts';
+import type { PodRecord, ZonePort } from './dns-zone.ts';
 
 /** The default TTL of the CoreDNS kubernetes plugin. */
 const DNS_TTL_SECONDS = 5;
@@ -29,7 +29,7 @@ type DnsServerOptions = {
   /** 0 picks a free port. */
   readonly port: number;
   /** The named ports of the Services, for SRV records. */
-  readonly ports: readonly ServicePort[];
+  readonly ports: readonly ZonePort[];
   readonly idleTimeoutMs?: number;
 };
 

@@ -13,14 +13,14 @@ export type PodRecord = {
 };
 
 /** A named TCP port. All Services have the same ports. */
-export type ServicePort = { readonly name: string; readonly port: number };
+export type ZonePort = { readonly name: string; readonly port: number };
 
 /** The data that the server answers from. */
 export type LocalZone = {
   /** For example, `cluster.local`. */
   readonly domain: string;
   readonly pods: readonly PodRecord[];
-  readonly ports: readonly ServicePort[];
+  readonly ports: readonly ZonePort[];
   readonly ttlSeconds: number;
 };
 

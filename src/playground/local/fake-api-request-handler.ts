@@ -8,10 +8,10 @@ import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import {
   type ApiState,
-  type ConfigMap,
   configMapNamed,
+  type LocalConfigMap,
+  type LocalPod,
   type ObjectBase,
-  type Pod,
   putConfigMap,
   scaleStatefulSet,
   sortedPods,
@@ -264,7 +264,7 @@ function scaleJson(state: ApiState): Json {
   };
 }
 
-function configMapJson(state: ApiState, configMap: ConfigMap): Json {
+function configMapJson(state: ApiState, configMap: LocalConfigMap): Json {
   return {
     kind: 'ConfigMap',
     apiVersion: 'v1',
@@ -285,7 +285,7 @@ function podListJson(state: ApiState): Json {
 
 type Body = { readonly [key: string]: Json };
 
-function podBody(state: ApiState, pod: Pod): Body {
+function podBody(state: ApiState, pod: LocalPod): Body {
   const deletion =
     pod.deletion === null
       ? {}
@@ -310,7 +310,7 @@ function podBody(state: ApiState, pod: Pod): Body {
   };
 }
 
-function containersOf({ etcdEnd }: Pod): Body {
+function containersOf({ etcdEnd }: LocalPod): Body {
   if (etcdEnd === undefined) {
     return {};
   }

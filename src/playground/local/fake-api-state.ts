@@ -55,8 +55,8 @@ const apiStateSchema = v.object({
 });
 
 export type ObjectBase = Parsed<typeof baseSchema>;
-export type ConfigMap = Parsed<typeof configMapSchema>;
-export type Pod = Parsed<typeof podSchema>;
+export type LocalConfigMap = Parsed<typeof configMapSchema>;
+export type LocalPod = Parsed<typeof podSchema>;
 export type ApiState = Parsed<typeof apiStateSchema>;
 
 /** The output of a schema, read-only at every depth. */
@@ -90,11 +90,11 @@ export function desiredSizeOf({ wantedSize, statefulSet }: ApiState): number {
 }
 
 /** Returns the Pods, sorted by ordinal. */
-export function sortedPods({ pods }: ApiState): readonly Pod[] {
+export function sortedPods({ pods }: ApiState): readonly LocalPod[] {
   return pods.toSorted((a, b) => a.ordinal - b.ordinal);
 }
 
-export function configMapNamed({ configMaps }: ApiState, name: string): ConfigMap | undefined {
+export function configMapNamed({ configMaps }: ApiState, name: string): LocalConfigMap | undefined {
   return configMaps.find((each) => each.name === name);
 }
 
@@ -140,7 +140,7 @@ export function deleteStatefulSet(state: ApiState, nowMs: number): ApiState {
 /** Creates the ConfigMap or replaces all of its data. Returns the same state if the data is unchanged. */
 export function putConfigMap(
   state: ApiState,
-  configMap: { readonly name: string; readonly data: ConfigMap['data']; readonly uid: string },
+  configMap: { readonly name: string; readonly data: LocalConfigMap['data']; readonly uid: string },
   nowMs: number,
 ): ApiState {
   const before = configMapNamed(state, configMap.name);
@@ -172,7 +172,7 @@ export function addPod(
   }
   return applyChange(state, (resourceVersion) => {
     const createdAt = rfc3339Of(nowMs);
-    const created: Pod = {
+    const created: LocalPod = {
       ...pod,
       resourceVersion,
       createdAt,
@@ -196,7 +196,7 @@ export function markPodDeleted(state: ApiState, uid: string, graceSeconds: numbe
 }
 
 /** Records the phase and IP address that the kubelet reports for the Pod. */
-export function reportPod(state: ApiState, uid: string, phase: Pod['phase'], podIp: string): ApiState {
+export function reportPod(state: ApiState, uid: string, phase: LocalPod['phase'], podIp: string): ApiState {
   return changePod(state, uid, (pod) =>
     pod.phase === phase && pod.podIp === podIp ? undefined : { phase, podIp },
   );
@@ -219,7 +219,11 @@ function rfc3339Of(epochMs: number): string {
   return `${new Date(epochMs).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss'.length)}Z`;
 }
 
-function changePod(state: ApiState, uid: string, change: (pod: Pod) => Partial<Pod> | undefined): ApiState {
+function changePod(
+  state: ApiState,
+  uid: string,
+  change: (pod: LocalPod) => Partial<LocalPod> | undefined,
+): ApiState {
   const pod = state.pods.find((each) => each.uid === uid);
   const entries = pod === undefined ? undefined : change(pod);
   if (pod === undefined || entries === undefined) {

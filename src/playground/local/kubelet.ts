@@ -6,12 +6,12 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
-import type { PodTemplate } from './container-command-lines.ts';
-import type { Container } from './container-process.ts';
+import type { LocalPodTemplate } from './container-command-lines.ts';
+import type { ContainerProcess } from './container-process.ts';
 import {
   type ApiState,
   type ApiStore,
-  type Pod,
+  type LocalPod,
   removePod,
   reportEtcdEnd,
   reportPod,
@@ -38,7 +38,7 @@ const SHUT_DOWN_MS_MAX = 4_000;
 export class Kubelet {
   readonly #store: ApiStore;
   /** The template for new Pods. Existing Pods are not updated (OnDelete). */
-  template: PodTemplate;
+  template: LocalPodTemplate;
   readonly #deps: KubeletDeps;
   readonly #loop: LevelTriggered;
   #unsubscribe: () => void = () => undefined;
@@ -52,7 +52,7 @@ export class Kubelet {
     }
   };
 
-  constructor(store: ApiStore, template: PodTemplate, deps: KubeletDeps) {
+  constructor(store: ApiStore, template: LocalPodTemplate, deps: KubeletDeps) {
     this.#store = store;
     this.template = template;
     this.#deps = deps;
@@ -67,7 +67,7 @@ export class Kubelet {
   }
 
   /** Returns a container of a Pod, or undefined if the Pod has no containers yet. */
-  containerOf(pod: Pod, name: ContainerName): Container | undefined {
+  containerOf(pod: LocalPod, name: ContainerName): ContainerProcess | undefined {
     const runner = this.#runners.get(pod.ordinal);
     return runner?.podUid === pod.uid ? runner[name] : undefined;
   }
@@ -130,7 +130,7 @@ export class Kubelet {
     }
   }
 
-  #start(pod: Pod): void {
+  #start(pod: LocalPod): void {
     const { ordinal, uid: podUid } = pod;
     const podIp = podAddressOf(this.template.block, ordinal);
     // A Pod gets its address when its network is set up, before any container runs.

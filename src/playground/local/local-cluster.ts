@@ -15,19 +15,19 @@ import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts'
 import { type AgentStatusResult, fetchLocalAgentStatus, type LongPoll } from './agent-client.ts';
 import type { AgentLine } from './agent-log.ts';
 import { type ClusterActions, clusterActions } from './cluster-actions.ts';
-import { type ClusterEvent, type ClusterEvents, publishEvents } from './cluster-event.ts';
+import { type ClusterEvents, type LocalClusterEvent, publishEvents } from './cluster-event.ts';
 import { podAddressOf } from './cluster-paths-and-addresses.ts';
 import { type ClusterSnapshot, takeSnapshot } from './cluster-snapshot.ts';
-import type { PodTemplate } from './container-command-lines.ts';
+import type { LocalPodTemplate } from './container-command-lines.ts';
 import { handleControlRequest, startControlServer } from './control-server.ts';
 import type { DnsFault } from './dns-answer.ts';
 import type { ApiFault } from './fake-api-server.ts';
 import { desiredSizeOf } from './fake-api-state.ts';
 import { Kubelet } from './kubelet.ts';
-import { SizeReconciler } from './member-count-reconciler.ts';
-import { type OpenedCluster, type OpenOptions, openCluster } from './prepare-cluster-startup.ts';
+import { MemberCountReconciler } from './member-count-reconciler.ts';
+import { type OpenedCluster, type OpenOptions, prepareClusterStartup } from './prepare-cluster-startup.ts';
 import { type BackOffRule, KUBELET_BACK_OFF } from './restart-backoff.ts';
-import { type RestoreDataDeps, restoreData } from './restore-local-cluster.ts';
+import { type RestoreDataDeps, restoreLocalCluster } from './restore-local-cluster.ts';
 import { checkEtcdVersion, removeState, saveClusterFile } from './state-directory.ts';
 import { runStatefulSetController } from './stateful-set-controller.ts';
 
@@ -43,7 +43,7 @@ export type LocalClusterOptions = OpenOptions & {
   /** Defaults to the kubelet's restart backoff. */
   readonly backOff?: BackOffRule;
   /** This callback and `onAgentLine` must not throw. */
-  readonly onEvent?: (event: ClusterEvent) => void;
+  readonly onEvent?: (event: LocalClusterEvent) => void;
   readonly onAgentLine?: (ordinal: number, line: AgentLine) => void;
 };
 
@@ -56,7 +56,7 @@ type LocalClusterDeps = {
 
 export type LocalCluster = ClusterActions & {
   /** The settings that all Pods share: names, addresses, paths and versions. */
-  readonly template: PodTemplate;
+  readonly template: LocalPodTemplate;
   /** Returns the current desired size. */
   readonly replicas: () => number;
   readonly snapshot: () => Promise<ClusterSnapshot>;
@@ -75,7 +75,7 @@ export type LocalCluster = ClusterActions & {
   readonly setApiFault: (fault: ApiFault) => void;
   readonly setDnsFault: (fault: DnsFault) => void;
   /** Calls `listener`, which must not throw, for each future event. Returns a function that unsubscribes. */
-  readonly onEvent: (listener: (event: ClusterEvent) => void) => () => void;
+  readonly onEvent: (listener: (event: LocalClusterEvent) => void) => () => void;
   /** Stops all processes, releases all addresses and, unless `keep` is set, removes the state. Safe to call twice. */
   readonly stop: () => Promise<void>;
   /** Resolves when the cluster has stopped, regardless of what stopped it. */
@@ -94,7 +94,7 @@ const GRACE_SECONDS_DEFAULT = 30;
 /**
  * Starts the cluster in a state directory, and creates the cluster if necessary. Resolves as soon as the processes are
  * being started. The agent statuses show the progress of the members.
- * @throws LocalClusterError the errors of `openCluster` and `startControlServer`; any error of `findEtcd`. Nothing is
+ * @throws LocalClusterError the errors of `prepareClusterStartup` and `startControlServer`; any error of `findEtcd`. Nothing is
  * left running after an error.
  */
 export async function startLocalCluster(
@@ -129,11 +129,11 @@ export async function startLocalCluster(
 /** The components of a running cluster. They are all idle until the kubelet is started. */
 type Parts = {
   readonly base: OpenedCluster;
-  readonly template: PodTemplate;
+  readonly template: LocalPodTemplate;
   readonly http: HttpClient;
   readonly events: ClusterEvents;
   readonly kubelet: Kubelet;
-  readonly sizes: SizeReconciler;
+  readonly sizes: MemberCountReconciler;
 };
 
 async function assemble(
@@ -142,7 +142,7 @@ async function assemble(
   signal: AbortSignal,
   opened: AsyncDisposableStack,
 ): Promise<Parts> {
-  const base = await openCluster(options, signal);
+  const base = await prepareClusterStartup(options, signal);
   opened.defer(() => (options.keep || !base.isNew ? undefined : removeState(base.paths)));
   opened.defer(() => base.close());
   const etcdPath = await deps.findEtcd(base.file.etcdVersion, signal);
@@ -162,7 +162,7 @@ async function assemble(
     onError: events.emitError,
   });
   opened.defer(() => kubelet.stop());
-  const sizes = new SizeReconciler({
+  const sizes = new MemberCountReconciler({
     ...base,
     fetchAgentStatus: (ordinal, asked) =>
       fetchLocalAgentStatus(http, podAddressOf(template.block, ordinal), asked),
@@ -177,7 +177,7 @@ function templateOf(
   options: LocalClusterOptions,
   deps: LocalClusterDeps,
   etcdPath: string,
-): PodTemplate {
+): LocalPodTemplate {
   return {
     names: base.services.names,
     clusterUid: base.store.read().statefulSet.uid,
@@ -225,7 +225,7 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
       saveClusterFile(base.paths, { ...base.file, etcdVersion });
       kubelet.template = { ...kubelet.template, etcdVersion, etcdPath };
     },
-    restoreData: (how, signal) => restoreData(template.paths.folder, how, signal),
+    restoreData: (how, signal) => restoreLocalCluster(template.paths.folder, how, signal),
     setApiFault: (fault) => services.api.setFault(fault),
     setDnsFault: (fault) => services.dns.setFault(fault),
     onEvent: events.subscribe,

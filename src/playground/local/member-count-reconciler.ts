@@ -5,9 +5,9 @@ import type { AgentStatusResult } from './agent-client.ts';
 import type { ClusterPaths } from './cluster-paths-and-addresses.ts';
 import { readRemovedMember } from './cluster-state-for-restore.ts';
 import { type ApiStore, desiredSizeOf, setInitialReplicas, setReplicas } from './fake-api-state.ts';
-import { initialReplicas, planSize } from './plan-replica-count.ts';
+import { initialReplicas, planReplicaCount } from './plan-replica-count.ts';
 
-type SizeReconcilerDeps = {
+type MemberCountReconcilerDeps = {
   readonly store: ApiStore;
   readonly paths: ClusterPaths;
   readonly fetchAgentStatus: (ordinal: number, signal: AbortSignal) => Promise<AgentStatusResult>;
@@ -18,8 +18,8 @@ type SizeReconcilerDeps = {
 /** Agents poll settled members once per second, and this interval adds to that delay. */
 const POLL_MS = 100;
 
-export class SizeReconciler {
-  readonly #deps: SizeReconcilerDeps;
+export class MemberCountReconciler {
+  readonly #deps: MemberCountReconcilerDeps;
   readonly #stopping = new AbortController();
   #unsubscribe: () => void = () => undefined;
   #isRunning = false;
@@ -27,7 +27,7 @@ export class SizeReconciler {
   /** A sentence that explains why the number of Pods differs from the desired size. Undefined if they are equal. */
   held: string | undefined;
 
-  constructor(deps: SizeReconcilerDeps) {
+  constructor(deps: MemberCountReconcilerDeps) {
     this.#deps = deps;
   }
 
@@ -85,7 +85,7 @@ export class SizeReconciler {
     if (signal.aborted || now.statefulSet.replicas !== statefulSet.replicas) {
       return;
     }
-    const step = planSize({
+    const step = planReplicaCount({
       state: now,
       statuses: new Map(
         results.flatMap(({ ordinal, word }) => (word.kind === 'answers' ? [[ordinal, word.status]] : [])),

@@ -1,13 +1,13 @@
 /** Decides how many Pods a local cluster has while it scales to the desired size, by the operator's rules. */
 
 import { mayVote, membershipOf } from '../../cluster/members/last-known-member-list.ts';
-import { planReturn, planShrink, type SizePlan } from '../../cluster/scale-down.ts';
+import { planReturn, planScaleDown, type SizePlan } from '../../cluster/scale-down.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
 import { PLAIN } from '../../resources/tls-mode.ts';
 import { formationNameOf } from './cluster-paths-and-addresses.ts';
-import { type ApiState, configMapNamed, desiredSizeOf, type Pod } from './fake-api-state.ts';
+import { type ApiState, configMapNamed, desiredSizeOf, type LocalPod } from './fake-api-state.ts';
 
 export type SizeFacts = {
   readonly state: ApiState;
@@ -24,7 +24,7 @@ export function initialReplicas(desired: number, sizeOnVolumes: number): number 
 }
 
 /** `isComplete` is set once the cluster has the desired size, and no departed voter can be needed again. */
-export function planSize(facts: SizeFacts): SizePlan & { readonly isComplete?: boolean } {
+export function planReplicaCount(facts: SizeFacts): SizePlan & { readonly isComplete?: boolean } {
   const desired = desiredSizeOf(facts.state);
   const { replicas } = facts.state.statefulSet;
   if (desired === 0 || replicas === 0) {
@@ -37,7 +37,7 @@ export function planSize(facts: SizeFacts): SizePlan & { readonly isComplete?: b
     source === 'voter' && members.filter(mayVote).every(({ ordinal = 0 }) => ordinal < desired);
   return (
     planReturn(observed, Math.max(replicas, desired)) ??
-    (desired < replicas ? planShrink(observed, replicas, desired) : { replicas: desired, isComplete })
+    (desired < replicas ? planScaleDown(observed, replicas, desired) : { replicas: desired, isComplete })
   );
 }
 
@@ -57,7 +57,7 @@ function observedClusterOf({ state, statuses, nowMs }: SizeFacts): ObservedClust
 }
 
 /** The local kubelet has no readiness probes, so the agent's report decides. */
-function observedPodOf(pod: Pod, status: AgentStatus | undefined, nowMs: number): ObservedPod {
+function observedPodOf(pod: LocalPod, status: AgentStatus | undefined, nowMs: number): ObservedPod {
   return {
     name: pod.name,
     ordinal: pod.ordinal,

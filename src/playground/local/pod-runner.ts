@@ -15,8 +15,8 @@ import { callPreStop } from './agent-client.ts';
 import { type AgentLine, parseAgentLine, splitLines } from './agent-log.ts';
 import type { PodEvent } from './cluster-event.ts';
 import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
-import { agentCommand, etcdCommand, type PodTemplate } from './container-command-lines.ts';
-import { Container, type Exit, openContainerLog } from './container-process.ts';
+import { agentCommandLine, etcdCommandLine, type LocalPodTemplate } from './container-command-lines.ts';
+import { ContainerProcess, type Exit, openContainerLog } from './container-process.ts';
 import type { BackOffRule } from './restart-backoff.ts';
 
 /** The dependencies of a Pod, in addition to its template. */
@@ -33,11 +33,11 @@ const GRACE_MS_MIN = 2_000;
 export class PodRunner {
   readonly ordinal: number;
   readonly podUid: string;
-  readonly #template: PodTemplate;
+  readonly #template: LocalPodTemplate;
   readonly #deps: PodDeps;
   readonly #onEtcdEnd: (end: ContainerTermination) => void;
-  readonly agent: Container;
-  readonly etcd: Container;
+  readonly agent: ContainerProcess;
+  readonly etcd: ContainerProcess;
   readonly #killed = new AbortController();
   readonly #ended = Promise.withResolvers<void>();
   /** Resolves when all processes of this Pod have exited and will not be restarted. */
@@ -45,7 +45,7 @@ export class PodRunner {
   #isTerminating = false;
 
   constructor(
-    template: PodTemplate,
+    template: LocalPodTemplate,
     pod: { readonly ordinal: number; readonly podUid: string },
     deps: PodDeps,
     onRunning: () => void,
@@ -121,7 +121,7 @@ export class PodRunner {
     this.#deps.onEvent({ ...pod, kind: 'pre-stop-returned', answer });
   }
 
-  #makeContainer(container: ContainerName, onFirstStart: () => void): Container {
+  #makeContainer(container: ContainerName, onFirstStart: () => void): ContainerProcess {
     const { ordinal, podUid } = this;
     const { onEvent, onAgentLine, backOff } = this.#deps;
     const readLine = splitLines((line) => {
@@ -131,11 +131,11 @@ export class PodRunner {
       }
     });
     const pod = { ordinal, podUid, container };
-    return new Container({
+    return new ContainerProcess({
       command:
         container === 'agent'
-          ? agentCommand(this.#template, ordinal, podUid)
-          : etcdCommand(this.#template, ordinal),
+          ? agentCommandLine(this.#template, ordinal, podUid)
+          : etcdCommandLine(this.#template, ordinal),
       backOff,
       log: openContainerLog(this.#template.paths.logOf(ordinal, container)),
       ...(container === 'agent' ? { onStdout: readLine } : {}),

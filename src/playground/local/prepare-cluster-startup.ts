@@ -58,7 +58,10 @@ export type OpenedCluster = {
  * @throws LocalClusterError `CLUSTER_RUNNING`, `ADDRESS_IN_USE`, `STATE_UNWRITABLE` and the errors of `openState`. All
  * resources are released after an error.
  */
-export async function openCluster(options: OpenOptions, signal: AbortSignal): Promise<OpenedCluster> {
+export async function prepareClusterStartup(
+  options: OpenOptions,
+  signal: AbortSignal,
+): Promise<OpenedCluster> {
   await using opened = new AsyncDisposableStack();
   const paths = pathsOf(realFolder(options.folder));
   const supervisor = takeSupervisorLock(paths.lockFile, paths.folder);

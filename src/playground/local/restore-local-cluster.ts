@@ -7,10 +7,10 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
+import { checkRestoredDataDirectory } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
-import { admit } from '../../model/restore/accept-or-reject-request.ts';
+import { acceptOrRejectRequest } from '../../model/restore/accept-or-reject-request.ts';
 import { applyStateChange, readStoredState } from '../../model/restore/config-map-state.ts';
 import { membersToStop } from '../../model/restore/members-to-stop.ts';
 import { planRestores } from '../../model/restore/restore-state-machine.ts';
@@ -67,7 +67,11 @@ const POLL_MS = 50;
  *
  * @throws LocalClusterError `RESTORE_FAILED`, or the error of `build` or `start`
  */
-export async function restoreData(folder: string, deps: RestoreDataDeps, signal: AbortSignal): Promise<void> {
+export async function restoreLocalCluster(
+  folder: string,
+  deps: RestoreDataDeps,
+  signal: AbortSignal,
+): Promise<void> {
   await using restore = new LocalRestore(folder, deps, signal);
   await restore.run();
 }
@@ -189,7 +193,7 @@ class LocalRestore implements AsyncDisposable {
         ordinal,
       );
       const revision = Number(built.revision);
-      const clusterId = await inspectData(dataDirectory, false, this.#signal);
+      const clusterId = await checkRestoredDataDirectory(dataDirectory, false, this.#signal);
       const host = serviceAddressOf(file.block);
       const { server, listSha256, bytes } = await serveData(dataDirectory, {
         host,
@@ -246,6 +250,6 @@ class LocalRestore implements AsyncDisposable {
 function notStartedText(facts: RestoreFacts): string {
   const [request] = facts.requests;
   const record = facts.stored.restores;
-  const admission = request && record && admit(request, record, facts);
+  const admission = request && record && acceptOrRejectRequest(request, record, facts);
   return `the restore cannot start. ${admission?.kind === 'pending' ? admission.progress.message : ''}`.trim();
 }

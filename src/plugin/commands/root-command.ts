@@ -11,7 +11,7 @@ import { defragCommand, moveLeaderCommand, shellCommand, upgradeCommand } from '
 import { adoptCommand, migrateCommand } from './migration-commands.ts';
 
 /** Builds `kubectl etcd`, also available as `quorate ctl`, which operates clusters on Kubernetes. */
-export function ctlCommand(name: string): Command {
+export function rootCommand(name: string): Command {
   const ctl = new Command(name)
     .description('inspect, troubleshoot and operate etcd clusters on Kubernetes')
     .option('-n, --namespace <name>', 'namespace (default: the namespace of the context)')

@@ -16,8 +16,8 @@ import { claimNameOf } from '../../resources/object-names.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { type CheckedApi, checkedApi } from '../checked-api.ts';
-import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, confirm, withContext } from './run-with-kubernetes-connection.ts';
+import { PluginError } from '../plugin-error.ts';
+import { commandPrefixesOf, confirm, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 type AdoptArguments = { readonly pvc: readonly string[]; readonly yes: boolean };
 
@@ -25,7 +25,7 @@ export function runAdopt(name: string, { pvc, yes }: AdoptArguments, command: Co
   if (new Set(pvc).size !== pvc.length || pvc.length > ORDINAL_MAX + 1) {
     command.error(`specify at most ${ORDINAL_MAX + 1} PVCs, each only once`, { exitCode: EXIT.usage });
   }
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const api = checkedApi(context);
     const renames = pvc.map((from, ordinal) => ({
       namespace: context.namespace,
@@ -61,7 +61,7 @@ const POLL_MS = 250;
 /** Kubernetes binds volumes at least every 15 s. */
 const WAIT_MS_MAX = 120_000;
 
-/** @throws CtlError if the rename cannot succeed, or if the data is in use */
+/** @throws PluginError if the rename cannot succeed, or if the data is in use */
 async function checkRename(api: CheckedApi, { namespace, from, to }: Rename): Promise<void> {
   const [old, target] = await Promise.all([from, to].map((name) => api.find(CLAIM, { namespace, name })));
   if (target !== undefined && target.metadata.annotations?.[RENAMED_FROM_ANNOTATION] !== from) {
@@ -158,6 +158,6 @@ function volumeNameOf(pvc: LiveObject<PersistentVolumeClaim> | undefined): strin
   return pvc?.spec?.volumeName || undefined;
 }
 
-function refused(message: string): CtlError {
-  return new CtlError('REQUEST_REFUSED', message);
+function refused(message: string): PluginError {
+  return new PluginError('REQUEST_REFUSED', message);
 }

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
@@ -14,10 +14,10 @@ import { checkedApi, requirePermission } from '../checked-api.ts';
 import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
 import { buildManualBackup, chooseBackup } from '../operations/choose-backup.ts';
 import { followObject } from '../operations/follow-progress.ts';
-import { catalogText, type ListedStore, storesOf } from '../output/format-backup-list.ts';
+import { formatBackupList, type ListedStore, storesOf } from '../output/format-backup-list.ts';
 import { bytesText } from '../output/status-table.ts';
-import { CtlError } from '../plugin-error.ts';
-import { type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
+import { PluginError } from '../plugin-error.ts';
+import { type OutputArguments, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 export type BackupArguments = {
   readonly like?: string;
@@ -26,7 +26,7 @@ export type BackupArguments = {
 };
 
 export function runBackup(name: string, options: BackupArguments, command: Command): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     await findClusterByName(context, name);
     await requirePermission(context, 'create', ETCD_BACKUP);
     const created = await createBackup(context, name, options.like);
@@ -72,14 +72,14 @@ function backupText(name: string, backup: CachedBackup | undefined): string {
 
 export function runBackups(name: string, { output }: OutputArguments, command: Command): Promise<number> {
   const print = (stores: readonly ListedStore[]): number => {
-    printResult(output, { stores }, catalogText(stores));
+    printResult(output, { stores }, formatBackupList(stores));
     return stores.some(({ histories }) => histories.length > 0) ? EXIT.ok : EXIT.failure;
   };
   // The name of a cluster has neither a slash nor a dot.
   if (/[/.]/.test(name)) {
-    return interruptible(async (signal) => print([await listStoreDirectly(name, command, signal)]));
+    return abortOnInterrupt(async (signal) => print([await listStoreDirectly(name, command, signal)]));
   }
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const backups = (await findBackups(context)).filter(({ spec }) => spec.clusterName === name);
     const stores = storesOf(backups);
     if (stores.length === 0) {
@@ -87,7 +87,7 @@ export function runBackups(name: string, { output }: OutputArguments, command: C
         backups.length === 0
           ? `${name} has no EtcdBackup`
           : `no backup Pod of ${name} has reported the contents of its backup store yet`;
-      throw new CtlError(
+      throw new PluginError(
         'BACKUP_PLACE_UNKNOWN',
         `${why}. To read a backup store directly, specify its URL, or a directory such as ./${name}.`,
       );
@@ -98,12 +98,13 @@ export function runBackups(name: string, { output }: OutputArguments, command: C
 
 async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
   // The storage libraries are loaded only here, so that they do not slow down other commands.
-  const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
-    import('../../adapters/backup-store/parse-store-url.ts'),
-    import('../../adapters/backup-store/open-store.ts'),
-    import('../../backup-catalog/list-stored-backups.ts'),
-    import('../../backup-catalog/summarize-stored-backups.ts'),
-  ]);
+  const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summarizeStoredBackups: summaryOf }] =
+    await Promise.all([
+      import('../../adapters/backup-store/parse-store-url.ts'),
+      import('../../adapters/backup-store/open-store.ts'),
+      import('../../backup-catalog/list-stored-backups.ts'),
+      import('../../backup-catalog/summarize-stored-backups.ts'),
+    ]);
   const settings = parseStoreUrl(url, process.env);
   if (settings === undefined) {
     command.error(

@@ -1,9 +1,9 @@
 /** Implements `complete`: prints a shell's completion script or, after `--`, the completions for the typed words. */
 import tab from '@bomb.sh/tab/commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { type ConnectOptions, connect } from '../connect-to-kubernetes.ts';
+import { type ConnectOptions, connectToKubernetes } from '../connect-to-kubernetes.ts';
 import { findClusters } from '../inspect/find-clusters.ts';
-import { ctlCommand } from './root-command.ts';
+import { rootCommand } from './root-command.ts';
 
 const PROGRAM = 'kubectl-etcd';
 const SHELLS: readonly string[] = ['bash', 'zsh', 'fish'];
@@ -12,7 +12,7 @@ const SHELLS: readonly string[] = ['bash', 'zsh', 'fish'];
 const NAMES_MS_MAX = 2_000;
 
 export async function runComplete(words: readonly string[]): Promise<number> {
-  const root = tab(ctlCommand(PROGRAM));
+  const root = tab(rootCommand(PROGRAM));
   const [shell = ''] = words;
   if (!process.argv.includes('--')) {
     if (!SHELLS.includes(shell)) {
@@ -38,7 +38,7 @@ export async function runComplete(words: readonly string[]): Promise<number> {
 async function clusterNames(words: readonly string[]): Promise<readonly string[]> {
   const signal = AbortSignal.timeout(NAMES_MS_MAX);
   try {
-    const access = await connect(optionsIn(words));
+    const access = await connectToKubernetes(optionsIn(words));
     try {
       const clusters = await findClusters({ ...access, signal }, access.namespace);
       return clusters.map(({ cluster }) => cluster.metadata.name);

@@ -7,15 +7,19 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { printResult, resultText } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { type Paint, paintFor, type Style } from '../../runtime/terminal/text-colors.ts';
-import { type Finding, runDoctorChecks } from '../diagnose/doctor-checks.ts';
+import { type DoctorFinding, runDoctorChecks } from '../diagnose/doctor-checks.ts';
 import { explain } from '../diagnose/explain-cluster-problems.ts';
 import { examineCluster, observeCluster } from '../inspect/observe-cluster.ts';
 import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
-import { explanationText } from '../output/format-problem-explanation.ts';
+import { formatProblemExplanation } from '../output/format-problem-explanation.ts';
 import { supportBundle } from '../output/support-bundle.ts';
 import { findClusterOrRelease } from '../release/find-releases.ts';
-import { commandPrefixesOf, type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
+import {
+  commandPrefixesOf,
+  type OutputArguments,
+  runWithKubernetesConnection,
+} from './run-with-kubernetes-connection.ts';
 
 export function runWhy(
   name: string,
@@ -23,19 +27,23 @@ export function runWhy(
   { output }: OutputArguments,
   command: Command,
 ): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const observation = await showProgressIfSlow(`Inspecting ${name}`, () =>
       observeCluster(context, name, findClusterOrRelease),
     );
     const memberName = member === undefined ? undefined : resolveMemberName(observation, member);
     const explanation = explain(observation, memberName, commandPrefixesOf(command));
-    printResult(output, explanation, explanationText(explanation, paintFor(process.stdout, process.env)));
+    printResult(
+      output,
+      explanation,
+      formatProblemExplanation(explanation, paintFor(process.stdout, process.env)),
+    );
     return explanation.troubles.length === 0 ? EXIT.ok : EXIT.failure;
   });
 }
 
 export function runDoctor(name: string, { output }: OutputArguments, command: Command): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const observation = await showProgressIfSlow(`Checking ${name}`, () => examineCluster(context, name));
     const findings = runDoctorChecks(observation, commandPrefixesOf(command));
     printResult(
@@ -47,14 +55,14 @@ export function runDoctor(name: string, { output }: OutputArguments, command: Co
   });
 }
 
-const SIGNS: Readonly<Record<Finding['verdict'], readonly [Style, string]>> = {
+const SIGNS: Readonly<Record<DoctorFinding['verdict'], readonly [Style, string]>> = {
   good: ['good', '✓'],
   warning: ['busy', '!'],
   bad: ['bad', '✗'],
   unknown: ['dim', '?'],
 };
 
-function findingsText(findings: readonly Finding[], paint: Paint): string {
+function findingsText(findings: readonly DoctorFinding[], paint: Paint): string {
   return findings
     .map(({ about, verdict, message, remedy }) => {
       const next = remedy === null ? '' : `\n    ${paint('call', remedy)}`;
@@ -70,7 +78,7 @@ export function runSupportBundle(
   { file }: SupportBundleArguments,
   command: Command,
 ): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const observation = await showProgressIfSlow(`Inspecting ${name}`, () => examineCluster(context, name));
     const text = resultText(
       'yaml',

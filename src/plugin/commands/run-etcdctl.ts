@@ -14,8 +14,8 @@ import { defragment, queryVoterStatuses } from '../operations/defragment.ts';
 import { type Etcdctl, openEtcdctl } from '../operations/etcdctl.ts';
 import { splitWords } from '../operations/split-words.ts';
 import { bytesText } from '../output/status-table.ts';
-import { CtlError } from '../plugin-error.ts';
-import { type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
+import { PluginError } from '../plugin-error.ts';
+import { type OutputArguments, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 export function runShell(
   name: string,
@@ -23,7 +23,7 @@ export function runShell(
   _options: object,
   command: Command,
 ): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const etcdctl = await showProgressIfSlow(`Connecting to ${name}`, async () =>
       openEtcdctl(context, await findClusterByName(context, name)),
     );
@@ -60,7 +60,7 @@ export function runMoveLeader(
   _options: object,
   command: Command,
 ): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const text = await showProgressIfSlow(`Transferring leadership in ${name}`, async () => {
       const inspected = await findClusterByName(context, name);
       const requested = member === undefined ? undefined : resolveMemberName(inspected, member);
@@ -73,7 +73,7 @@ export function runMoveLeader(
           leader === undefined
             ? 'the cluster has no leader'
             : `${requested ?? 'every other member'} is not responding or is not a voter`;
-        throw new CtlError(
+        throw new PluginError(
           'CLUSTER_NOT_WHOLE',
           `cannot transfer leadership in ${name}, because ${why}. Run \`kubectl etcd why ${name}\` for details.`,
         );
@@ -108,7 +108,7 @@ function successorOf(
 }
 
 export function runDefrag(name: string, { output }: OutputArguments, command: Command): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const inspected = await findClusterByName(context, name);
     const etcdctl = await openEtcdctl(context, inspected);
     const progress = createProgressLine(process.stderr);

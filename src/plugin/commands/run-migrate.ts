@@ -12,8 +12,8 @@ import { abortMigration, cutOver } from '../migrate/cut-over.ts';
 import type { MigrationPlan, PlanOptions } from '../migrate/plan-migration.ts';
 import { planMigrationOf } from '../migrate/plan-migration.ts';
 import { restoreOldNames } from '../migrate/redirect-old-names.ts';
-import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, withContext } from './run-with-kubernetes-connection.ts';
+import { PluginError } from '../plugin-error.ts';
+import { commandPrefixesOf, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 export type MigrateArguments = PlanOptions & {
   readonly plan?: true;
@@ -29,7 +29,7 @@ export function runMigrate(name: string, options: MigrateArguments, command: Com
   if (options.plan && options.from === undefined && options.endpoints === undefined) {
     command.error('--plan needs the source; specify --from or --endpoints', { exitCode: EXIT.usage });
   }
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     if (options.plan) {
       const plan = await planMigrationOf(context, name, options, commandPrefixesOf(command));
       printPlan(plan, options.output);
@@ -57,7 +57,7 @@ function migrationStatusOf({ metadata: { name }, spec, status }: EtcdCluster): M
   if (status?.migration !== undefined) {
     return status.migration;
   }
-  throw new CtlError(
+  throw new PluginError(
     'MIGRATION_MISSING',
     spec.migration === undefined
       ? `${name} has no spec.migration. To prepare a migration, use --plan.`

@@ -13,7 +13,7 @@ import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
 import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { followRestore } from '../operations/follow-progress.ts';
 import { defaultBackupOf, planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
-import { confirm, withContext } from './run-with-kubernetes-connection.ts';
+import { confirm, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 export type RecoverArguments = {
   readonly survivor?: string;
@@ -24,7 +24,7 @@ export type RecoverArguments = {
 };
 
 export function runRecover(name: string, options: RecoverArguments, command: Command): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const inspected = await findClusterByName(context, name);
     const plan = planRecovery(inspected.cluster, await recoverySourceOf(context, inspected, options));
     if (plan.kind === 'needless') {

@@ -23,8 +23,8 @@ import type { RestoreOrigin } from '../operations/restore-plan.ts';
 import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
 import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { storesOf } from '../output/format-backup-list.ts';
-import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, confirm, withContext } from './run-with-kubernetes-connection.ts';
+import { PluginError } from '../plugin-error.ts';
+import { commandPrefixesOf, confirm, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {
   readonly from?: string;
@@ -45,7 +45,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
   if (options.template !== undefined && !options.new) {
     command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
   }
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects, secret } = withHashOption(
       await planOf(context, name, options, kubectl),
@@ -141,7 +141,7 @@ async function planOf(
   }
   const clusters = (await findClusters(context, context.namespace)).map(({ cluster }) => cluster);
   if (clusters.some(({ metadata }) => metadata.name === name) && !options.rehearse) {
-    throw new CtlError(
+    throw new PluginError(
       'REQUEST_REFUSED',
       `the EtcdCluster ${name} already exists. Choose another name, or ${options.from === undefined ? 'omit --new to replace its data' : 'delete it first'}.`,
     );
@@ -171,7 +171,10 @@ async function planFromStore(
           .then(parseYaml)
           .catch(() => '');
   if (overrides !== undefined && Object.getPrototypeOf(overrides ?? '') !== Object.prototype) {
-    throw new CtlError('REQUEST_REFUSED', "--overrides must be a map in YAML or JSON, such as '{size: 5}'.");
+    throw new PluginError(
+      'REQUEST_REFUSED',
+      "--overrides must be a map in YAML or JSON, such as '{size: 5}'.",
+    );
   }
   const template =
     options.template === undefined ? undefined : ((await readTemplate(options.template)).spec ?? {});
@@ -196,10 +199,10 @@ async function readTemplate(path: string): Promise<EtcdCluster> {
   const object = await readFile(path, 'utf8')
     .then(parseYaml)
     .catch((error: unknown) => {
-      throw new CtlError('FILE_UNUSABLE', `cannot read the template ${path}: ${errorText(error)}.`);
+      throw new PluginError('FILE_UNUSABLE', `cannot read the template ${path}: ${errorText(error)}.`);
     });
   if (valueAt(object, 'kind') !== ETCD_CLUSTER.kind) {
-    throw new CtlError('FILE_UNUSABLE', `the template ${path} must contain one EtcdCluster.`);
+    throw new PluginError('FILE_UNUSABLE', `the template ${path} must contain one EtcdCluster.`);
   }
   return { ...(object as EtcdCluster), metadata: { name: path } };
 }

@@ -21,7 +21,11 @@ import {
   type StatusRenderContext,
 } from '../output/status-table.ts';
 import { findClustersAndReleases } from '../release/find-releases.ts';
-import { commandPrefixesOf, type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
+import {
+  commandPrefixesOf,
+  type OutputArguments,
+  runWithKubernetesConnection,
+} from './run-with-kubernetes-connection.ts';
 
 export type StatusArguments = {
   readonly allNamespaces: boolean;
@@ -37,7 +41,7 @@ export function runStatus(
   options: StatusArguments,
   command: Command,
 ): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const render = (): Promise<string> =>
       statusText(context, name, options, commandPrefixesOf(command).program);
     if (options.watch) {
@@ -117,7 +121,7 @@ async function watch(render: () => Promise<string>, signal: AbortSignal): Promis
 }
 
 export function runMembers(name: string, { output }: OutputArguments, command: Command): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const found = await showProgressIfSlow(`Querying ${context.server}`, () =>
       findClusterByName(context, name),
     );

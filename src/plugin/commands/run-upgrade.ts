@@ -7,8 +7,8 @@ import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
 import { planUpgrade, type UpgradePlan } from '../operations/upgrade-plan.ts';
-import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, withContext } from './run-with-kubernetes-connection.ts';
+import { PluginError } from '../plugin-error.ts';
+import { commandPrefixesOf, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 type UpgradeArguments = { readonly to?: EtcdVersion; readonly output: OutputFormat };
 
@@ -17,12 +17,12 @@ export function runUpgrade(
   { to, output }: UpgradeArguments,
   command: Command,
 ): Promise<number> {
-  return withContext(command, async (context) => {
+  return runWithKubernetesConnection(command, async (context) => {
     const { cluster } = await findClusterByName(context, name);
     const running = parseEtcdVersion(cluster.status?.version ?? '');
     const target = to ?? parseEtcdVersion(TESTED_ETCD_VERSIONS.at(-1) ?? '');
     if (running === undefined || target === undefined) {
-      throw new CtlError(
+      throw new PluginError(
         'VERSION_UNKNOWN',
         `cannot plan the upgrade, because no member of ${name} has reported its version. Run \`kubectl etcd why ${name}\` for details.`,
       );

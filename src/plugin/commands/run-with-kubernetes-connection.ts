@@ -6,30 +6,34 @@ import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { pathOf } from '../../runtime/cli/usage-errors.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import type { CommandContext } from '../checked-api.ts';
-import { type Access, type ConnectOptions, connect } from '../connect-to-kubernetes.ts';
-import { CtlError } from '../plugin-error.ts';
+import {
+  type ConnectOptions,
+  connectToKubernetes,
+  type KubernetesConnection,
+} from '../connect-to-kubernetes.ts';
+import { PluginError } from '../plugin-error.ts';
 
 export type OutputArguments = { readonly output: OutputFormat };
 
 /** Connects to the API server, runs `work`, and returns the exit code. An error is printed as one line. */
-export function withContext(
+export function runWithKubernetesConnection(
   command: Command,
   work: (context: CommandContext) => Promise<number>,
 ): Promise<number> {
-  return interruptible(async (signal) => {
-    let access: Access | undefined;
+  return abortOnInterrupt(async (signal) => {
+    let access: KubernetesConnection | undefined;
     try {
-      access = await connect(command.optsWithGlobals<ConnectOptions>());
+      access = await connectToKubernetes(command.optsWithGlobals<ConnectOptions>());
       return await work({ ...access, signal });
     } catch (error) {
       if (signal.aborted) {
         return EXIT.failure;
       }
       process.stderr.write(`${pathOf(command)}: ${errorText(error)}\n`);
-      return error instanceof CtlError && error.code === 'KUBECONFIG_UNUSABLE' ? EXIT.usage : EXIT.failure;
+      return error instanceof PluginError && error.code === 'KUBECONFIG_UNUSABLE' ? EXIT.usage : EXIT.failure;
     } finally {
       await access?.close();
     }
@@ -53,11 +57,11 @@ export function commandPrefixesOf(command: Command): CommandPrefixes {
 /**
  * Asks the user to confirm by typing `word`. The prompt goes to stderr, so that stdout contains only results.
  *
- * @throws CtlError CONFIRMATION_MISSING if stdin is not a terminal, or the answer does not match
+ * @throws PluginError CONFIRMATION_MISSING if stdin is not a terminal, or the answer does not match
  */
 export async function confirm(question: string, word: string, signal: AbortSignal): Promise<void> {
   if (process.stdin.isTTY !== true) {
-    throw new CtlError(
+    throw new PluginError(
       'CONFIRMATION_MISSING',
       'cannot ask for confirmation, because stdin is not a terminal. Review the plan above, then run the command again with --yes.',
     );
@@ -66,7 +70,7 @@ export async function confirm(question: string, word: string, signal: AbortSigna
   try {
     const answer = await lines.question(`${question} Type ${word} to continue: `, { signal });
     if (answer.trim() !== word) {
-      throw new CtlError('CONFIRMATION_MISSING', 'not confirmed; nothing was changed.');
+      throw new PluginError('CONFIRMATION_MISSING', 'not confirmed; nothing was changed.');
     }
   } finally {
     lines.close();

@@ -26,7 +26,7 @@ type Verdict = {
   readonly remedy: string | null;
 };
 
-export type Finding = { readonly about: string } & Verdict;
+export type DoctorFinding = { readonly about: string } & Verdict;
 
 type Facts = Examination & { readonly programs: CommandPrefixes };
 type Check = (facts: Facts) => Verdict;
@@ -70,7 +70,10 @@ const CHECKS: Readonly<Record<string, Check>> = {
   Secrets: checkSecrets,
 };
 
-export function runDoctorChecks(observation: Examination, programs: CommandPrefixes): readonly Finding[] {
+export function runDoctorChecks(
+  observation: Examination,
+  programs: CommandPrefixes,
+): readonly DoctorFinding[] {
   return Object.entries(CHECKS).map(([about, check]) => ({ about, ...check({ ...observation, programs }) }));
 }
 

@@ -6,7 +6,7 @@ import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, tryList } from '../checked-api.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import type { InspectedCluster } from './observed-cluster-state.ts';
 import { readInspectedCluster } from './parse-cluster-and-pods.ts';
 import { nearestName } from './resolve-names.ts';
@@ -14,7 +14,7 @@ import { nearestName } from './resolve-names.ts';
 /**
  * Returns the clusters of one namespace, or of all namespaces.
  *
- * @throws CtlError if they cannot be listed
+ * @throws PluginError if they cannot be listed
  */
 export async function findClusters(
   context: CommandContext,
@@ -30,7 +30,7 @@ export async function findClusters(
 /**
  * Returns the named cluster in the current namespace.
  *
- * @throws CtlError if clusters cannot be listed, or the cluster does not exist
+ * @throws PluginError if clusters cannot be listed, or the cluster does not exist
  */
 export async function findClusterByName(context: CommandContext, name: string): Promise<InspectedCluster> {
   const clusters = await findClusters(context, context.namespace);
@@ -47,14 +47,14 @@ export function clusterNotFoundError(
   { namespace }: CommandContext,
   name: string,
   names: readonly string[],
-): CtlError {
+): PluginError {
   const near = nearestName(name, names);
   const others =
     names.length === 0
       ? 'The namespace has no clusters; to search all namespaces, run `kubectl get etcd --all-namespaces`'
       : `Available clusters: ${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`;
   const hint = near === undefined ? others : `Did you mean ${near}?`;
-  return new CtlError(
+  return new PluginError(
     'CLUSTER_MISSING',
     `EtcdCluster "${name}" was not found in namespace ${namespace}. ${hint}${hint.endsWith('?') ? '' : '.'}`,
   );
@@ -66,7 +66,7 @@ const NAMES_MAX = 8;
 /**
  * Returns the EtcdBackups of the namespace.
  *
- * @throws CtlError if they cannot be listed
+ * @throws PluginError if they cannot be listed
  */
 export async function findBackups(context: CommandContext): Promise<readonly CachedBackup[]> {
   return (await checkedApi(context).list(ETCD_BACKUP, { namespace: context.namespace })).map(readBackup);

@@ -42,7 +42,7 @@ import { probeMembers } from './query-agents.ts';
 /** An agent logs little except changes of its decision. */
 const AGENT_LOG_LINES = 200;
 
-/** @throws CtlError if `find` finds no cluster with this name */
+/** @throws PluginError if `find` finds no cluster with this name */
 export async function observeCluster(
   context: CommandContext,
   name: string,
@@ -174,7 +174,7 @@ const NETWORK_POLICY: ResourceType<NetworkPolicy> = {
 /** A busy etcd logs a few lines per second. */
 const ETCD_LOG_LINES = 500;
 
-/** @throws CtlError in the same cases as `observeCluster` */
+/** @throws PluginError in the same cases as `observeCluster` */
 export async function examineCluster(context: CommandContext, name: string): Promise<Examination> {
   const [observation, classes, policies = []] = await Promise.all([
     observeCluster(context, name),

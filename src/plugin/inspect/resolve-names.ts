@@ -1,13 +1,13 @@
 /** Resolves the names that a user types. Pure. */
 
 import { podNameOf } from '../../model/member-names-and-urls.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import type { InspectedCluster } from './observed-cluster-state.ts';
 
 /**
  * Resolves a member name or ordinal to the member's name.
  *
- * @throws CtlError MEMBER_MISSING
+ * @throws PluginError MEMBER_MISSING
  */
 export function resolveMemberName({ cluster, pods = [] }: InspectedCluster, typed: string): string {
   const { name } = cluster.metadata;
@@ -19,7 +19,7 @@ export function resolveMemberName({ cluster, pods = [] }: InspectedCluster, type
     return resolved;
   }
   const others = names.length === 0 ? 'The cluster has no members yet' : `Members: ${names.join(', ')}`;
-  throw new CtlError('MEMBER_MISSING', `${name} has no member "${typed}". ${others}.`);
+  throw new PluginError('MEMBER_MISSING', `${name} has no member "${typed}". ${others}.`);
 }
 
 /** A name that needs more edits is unlikely to be a typo. */

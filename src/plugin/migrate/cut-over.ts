@@ -15,7 +15,7 @@ import type { CheckedApi, CommandContext } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
 import { confirm } from '../commands/run-with-kubernetes-connection.ts';
 import { followObject } from '../operations/follow-progress.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import type { OldNames } from './redirect-old-names.ts';
 import { checkOldNames, redirectPodNames, redirectServices, returnServices } from './redirect-old-names.ts';
 
@@ -39,7 +39,7 @@ export async function cutOver(
   checkOldNames(context.namespace, status, options);
   if (!isCommitted(status)) {
     if (status.state !== 'Paused') {
-      throw new CtlError(
+      throw new PluginError(
         'REQUEST_REFUSED',
         `the migration is not ready for the cutover, because its state is ${status.state}, not Paused. ${status.message}`,
       );
@@ -110,7 +110,7 @@ export async function abortMigration(
   }
   const end = await follow(context, name, (next) => next.state === 'Aborted' || isTooLate(next));
   if (end.state !== 'Aborted') {
-    throw new CtlError('REQUEST_REFUSED', `the migration is in the state ${end.state}. ${end.wayBack}`);
+    throw new PluginError('REQUEST_REFUSED', `the migration is in the state ${end.state}. ${end.wayBack}`);
   }
   return end;
 }
@@ -164,10 +164,10 @@ async function follow(
         return status;
       }
       if (status?.reason === 'SourceDataLost' && !isAbortRequested) {
-        throw new CtlError('REQUEST_REFUSED', status.message);
+        throw new PluginError('REQUEST_REFUSED', status.message);
       }
       if (status === undefined || performance.now() > endMs) {
-        throw new CtlError(
+        throw new PluginError(
           'OPERATOR_SILENT',
           `the migration makes no progress: ${status?.message ?? 'it has no status.'} Run this command again to continue.`,
         );

@@ -19,7 +19,7 @@ import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { type CheckedApi, checkedApi, tryList } from '../checked-api.ts';
 import { findOperators, OPERATOR_SELECTOR } from '../inspect/find-operators.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import { clusterSpecFor, type ManifestInput, migrationManifest } from './migration-manifest.ts';
 import { type PlanCheck, probeSource } from './probe-source.ts';
 import { type PlanStep, type RecognizedSource, recognizeSource } from './recognize-source.ts';
@@ -166,7 +166,7 @@ async function checkNameIsFree(api: CheckedApi, namespace: string, name: string)
   ] as const;
   for (const [type, taken] of needed) {
     if ((await api.find<KubeObject>(type, { namespace, name: taken })) !== undefined) {
-      throw new CtlError(
+      throw new PluginError(
         'REQUEST_REFUSED',
         `the new cluster cannot be named ${name}, because ${type.kind} ${taken} exists. It runs next to the source, so choose another name.`,
       );
@@ -194,7 +194,7 @@ async function findSource(api: CheckedApi, namespace: string, from: PlanOptions[
       pod.status?.phase === 'Running' && !pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job'),
   );
   if (pods[0] === undefined) {
-    throw new CtlError(
+    throw new PluginError(
       'SOURCE_UNCHECKED',
       `${from.kind} ${from.name} does not exist in namespace ${namespace}, or has no running Pod.`,
     );
@@ -238,7 +238,7 @@ async function findOperatorImage(context: CommandContext): Promise<string> {
   const listed = await tryList(context, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR });
   const image = listed?.[0]?.spec?.template.spec?.containers[0]?.image;
   if (typeof image !== 'string') {
-    throw new CtlError(
+    throw new PluginError(
       'SOURCE_UNCHECKED',
       'cannot find the Deployment of the operator, whose image the temporary Pod needs. Specify the image with --image.',
     );

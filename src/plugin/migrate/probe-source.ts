@@ -19,7 +19,7 @@ import { parseJson } from '../../runtime/parse-json.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, tryReadLog } from '../checked-api.ts';
 import { runKubectl } from '../kubectl.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 type ProbedSource = SourceCheckResult & { readonly reachesPods: PlanCheck };
 
@@ -90,7 +90,7 @@ async function awaitResult(context: CommandContext, name: string) {
         `the Pod is ${phase}`;
       const remedy =
         stuck === undefined ? '' : ' Name another Secret with --root-password-secret or --ca-secret.';
-      throw new CtlError(
+      throw new PluginError(
         'SOURCE_UNCHECKED',
         `the temporary Pod ${name} could not check the source: ${why}.${remedy}`,
       );

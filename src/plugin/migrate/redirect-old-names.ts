@@ -23,7 +23,7 @@ import { ownerReferenceOf } from '../../resources/object-metadata.ts';
 import { PORTS } from '../../resources/ports.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { CheckedApi } from '../checked-api.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 export type OldNames = { readonly services: readonly string[]; readonly keepsPodNames: boolean };
 
@@ -38,7 +38,7 @@ const ORIGINAL_SPEC_ANNOTATION = 'etcd.etcd.io/original-spec';
 /** Asks Helm and Argo CD not to delete the Service when it is removed from their manifests. */
 const KEEP = { 'helm.sh/resource-policy': 'keep', ...ARGO_CD_NO_PRUNE_ANNOTATIONS };
 
-/** @throws CtlError if the names cannot be redirected. Call it before the cutover is confirmed. */
+/** @throws PluginError if the names cannot be redirected. Call it before the cutover is confirmed. */
 export function checkOldNames(
   namespace: string,
   { sourceMembers = [] }: MigrationStatus,
@@ -49,13 +49,13 @@ export function checkOldNames(
     pods.some((pod) => pod?.service === service && pod.namespace === namespace),
   );
   if (headless !== undefined) {
-    throw new CtlError(
+    throw new PluginError(
       'REQUEST_REFUSED',
       `the members of the source find each other through Service ${headless}, so it cannot be redirected at once. Use --pod-names, which also redirects the name of that Service.`,
     );
   }
   if (keepsPodNames && pods.some((pod) => pod?.namespace !== namespace)) {
-    throw new CtlError(
+    throw new PluginError(
       'REQUEST_REFUSED',
       `--pod-names needs a source whose members are Pods in namespace ${namespace}, with peer URLs of the form POD.SERVICE.NAMESPACE.svc. Change the addresses in your clients instead.`,
     );
@@ -175,13 +175,13 @@ export async function restoreOldNames(api: CheckedApi, cluster: EtcdCluster, nam
   const slice = await api.find(ENDPOINT_SLICE, { namespace, name: `${name}-member-0` });
   const headless = slice?.metadata.labels?.['kubernetes.io/service-name'];
   if (names.keepsPodNames && headless === undefined) {
-    throw new CtlError(
+    throw new PluginError(
       'MIGRATION_MISSING',
       `the Pod names of the source are no longer known, because the cutover of ${name} did not use --pod-names. Change the addresses in your clients instead.`,
     );
   }
   if (headless !== undefined && names.services.includes(headless)) {
-    throw new CtlError(
+    throw new PluginError(
       'REQUEST_REFUSED',
       `Service ${headless} holds the Pod names of the source. Use --pod-names.`,
     );

@@ -4,13 +4,13 @@ import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 /**
  * Returns the named EtcdBackup, or else the cluster's EtcdBackup that `findTemplateBackup` selects.
  *
  * @param errorSuffix the end of the error message if there is no such EtcdBackup
- * @throws CtlError BACKUP_PLACE_UNKNOWN
+ * @throws PluginError BACKUP_PLACE_UNKNOWN
  */
 export function chooseBackup(
   backups: readonly CachedBackup[],
@@ -25,7 +25,7 @@ export function chooseBackup(
   if (found === undefined) {
     const problem =
       named === undefined ? `${cluster} has no EtcdBackup` : `there is no EtcdBackup "${named}"`;
-    throw new CtlError('BACKUP_PLACE_UNKNOWN', `${problem}${errorSuffix}`);
+    throw new PluginError('BACKUP_PLACE_UNKNOWN', `${problem}${errorSuffix}`);
   }
   return found;
 }
@@ -60,7 +60,7 @@ export function buildManualBackup(
 type ChosenSource = { readonly backup: CachedBackup; readonly path?: string };
 
 /**
- * Resolves the value of `--backup`: the name of an EtcdBackup, or a path in a store. @throws CtlError
+ * Resolves the value of `--backup`: the name of an EtcdBackup, or a path in a store. @throws PluginError
  * BACKUP_PLACE_UNKNOWN
  */
 export function chooseSource(

@@ -9,7 +9,7 @@ import { type DefragCandidate, type DefragPolicy, planDefrag } from '../../model
 import { pause } from '../../runtime/abort-signals.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import type { Etcdctl } from './etcdctl.ts';
 
 /** A member serves again within seconds after its defragmentation. */
@@ -28,7 +28,7 @@ type Defragmented = {
 /**
  * Defragments all voters, and calls `onProgress` before each step.
  *
- * @throws CtlError if a voter stays unavailable
+ * @throws PluginError if a voter stays unavailable
  */
 export async function defragment(
   etcdctl: Etcdctl,
@@ -56,7 +56,7 @@ export async function defragment(
       case 'wait':
         if (performance.now() - waitingSinceMs > WAIT_MS_MAX) {
           const message = `defragmentation stopped, because ${step.why}. A member is defragmented only while all other members are serving. Run \`kubectl etcd why\` for details.`;
-          throw new CtlError('CLUSTER_NOT_WHOLE', message);
+          throw new PluginError('CLUSTER_NOT_WHOLE', message);
         }
         onProgress(`Waiting: ${step.why}`);
         break;

@@ -13,7 +13,7 @@ import type { CommandContext } from '../checked-api.ts';
 import { requirePermission } from '../checked-api.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
 import { kubectlFlags, kubectlMissingError, POD_EXEC, runKubectl } from '../kubectl.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */
@@ -21,7 +21,7 @@ export type Etcdctl = {
   /**
    * Runs etcdctl and returns its output. `endpoints` defaults to all serving members.
    *
-   * @throws CtlError if etcdctl fails
+   * @throws PluginError if etcdctl fails
    */
   capture(args: readonly string[], endpoints?: readonly string[]): Promise<string>;
 };
@@ -29,7 +29,7 @@ export type Etcdctl = {
 /** Longer than the defragmentation of the largest database. */
 const COMMAND_MS_MAX = 15 * 60_000;
 
-/** @throws CtlError if no member is running, or the user lacks the permission to run etcdctl */
+/** @throws PluginError if no member is running, or the user lacks the permission to run etcdctl */
 export async function openEtcdctl(context: CommandContext, inspected: InspectedCluster): Promise<Etcdctl> {
   const pod = choosePod(inspected);
   await requirePermission(context, 'create', requiresAuthentication(inspected) ? POD : POD_EXEC);
@@ -54,7 +54,10 @@ export async function openEtcdctl(context: CommandContext, inspected: InspectedC
       }
       if (result.kind === 'timed-out' || result.code !== 0) {
         const output = result.output.trim().replaceAll(/\s+/g, ' ');
-        throw new CtlError('ETCDCTL_FAILED', `etcdctl ${args.join(' ')} in ${pod.name} failed: ${output}.`);
+        throw new PluginError(
+          'ETCDCTL_FAILED',
+          `etcdctl ${args.join(' ')} in ${pod.name} failed: ${output}.`,
+        );
       }
       return result.output;
     },
@@ -66,7 +69,7 @@ function choosePod({ cluster, pods = [] }: InspectedCluster): InspectedPod {
   const pod = running.find(({ ready }) => ready) ?? running[0];
   if (pod === undefined) {
     const { name } = cluster.metadata;
-    throw new CtlError(
+    throw new PluginError(
       'MEMBER_MISSING',
       `cannot run etcdctl, because no member of ${name} is running. Run \`kubectl etcd why ${name}\` for details.`,
     );

@@ -9,7 +9,7 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { explainFailure } from '../checked-api.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 /** Backups and restores update their status a few times a minute. */
 const POLL_MS = 1_000;
@@ -29,7 +29,7 @@ type Followed<T> = {
 /**
  * Polls an object until `isDone` returns true.
  *
- * @throws CtlError if the object does not exist, or the API server does not respond for a minute
+ * @throws PluginError if the object does not exist, or the API server does not respond for a minute
  */
 export async function followObject<T>(
   context: CommandContext,
@@ -76,7 +76,7 @@ export async function followRestore(
   const awaitsStart = (): boolean => {
     if (!hasStarted && performance.now() - sinceMs > START_MS_MAX) {
       const message = `no operator has started EtcdRestore ${name} within a minute. Check that the operator is running; the restore then starts automatically.`;
-      throw new CtlError('OPERATOR_SILENT', message);
+      throw new PluginError('OPERATOR_SILENT', message);
     }
     return !hasStarted;
   };

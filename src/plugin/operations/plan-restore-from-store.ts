@@ -8,7 +8,7 @@ import type { PointInTime } from '../../api/types/times.ts';
 import { folderOf, historyIdOf } from '../../backup-catalog/backup-names.ts';
 import { listHistories } from '../../backup-catalog/list-histories.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
-import { summaryOf } from '../../backup-catalog/summarize-stored-backups.ts';
+import { summarizeStoredBackups } from '../../backup-catalog/summarize-stored-backups.ts';
 import { inspectBackup } from '../../jobs/restore/inspect-backup.ts';
 import { clientSecretsOf, GENERATED_SECRETS } from '../../resources/backup/client-secrets.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
@@ -18,8 +18,8 @@ import { resultText } from '../../runtime/terminal/print-result.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
-import { catalogText } from '../output/format-backup-list.ts';
-import { CtlError } from '../plugin-error.ts';
+import { formatBackupList } from '../output/format-backup-list.ts';
+import { PluginError } from '../plugin-error.ts';
 import type { RestorePlan } from './restore-plan.ts';
 import type { StoreAccessOptions } from './store-access.ts';
 import { resolveStoreAccess } from './store-access.ts';
@@ -53,23 +53,27 @@ export async function planRestoreFromStore(
     chooseFolder(await listHistories(store, '', signal), store.place, { namespace, name }, options);
   const { histories } = await readCatalog(store, path.replace(store.place, ''), signal);
   if (histories.length > 0) {
-    const listed = { location: store.place, time: timestampOf(Date.now()), histories: summaryOf(histories) };
-    process.stderr.write(`${catalogText([listed])}\n`);
+    const listed = {
+      location: store.place,
+      time: timestampOf(Date.now()),
+      histories: summarizeStoredBackups(histories),
+    };
+    process.stderr.write(`${formatBackupList([listed])}\n`);
   }
   const found = await inspectBackup({ store, key, toleratesGaps: true }, pickOf(path, options), signal);
   if (found === undefined) {
-    throw new CtlError(
+    throw new PluginError(
       'BACKUP_PLACE_UNKNOWN',
       `${path} is not a backup in ${store.place}. Correct --backup, or use --from-file for the snapshot of another tool.`,
     );
   }
   const stored = options.template === undefined ? await found.readSpec() : { ...options.template };
   if (stored === undefined && options.takeOver) {
-    throw new CtlError('REQUEST_REFUSED', `${NO_SPEC_FOR_TAKEOVER} Pass the EtcdCluster with --template.`);
+    throw new PluginError('REQUEST_REFUSED', `${NO_SPEC_FOR_TAKEOVER} Pass the EtcdCluster with --template.`);
   }
   const template = mergeTemplate(stored, options.overrides);
   if (typeof template === 'string') {
-    throw new CtlError(
+    throw new PluginError(
       'REQUEST_REFUSED',
       `the spec for ${name} is invalid: ${template}. Correct it with --overrides.`,
     );
@@ -145,7 +149,7 @@ function chooseFolder(
       ? `has no directory for a cluster named ${cluster.name}`
       : 'holds the backups of several clusters';
   const listed = all.slice(0, 20).map((folder) => JSON.stringify(folder));
-  throw new CtlError(
+  throw new PluginError(
     'BACKUP_PLACE_UNKNOWN',
     all.length === 0
       ? `${place} holds no backups. Correct --from.`

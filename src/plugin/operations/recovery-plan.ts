@@ -3,7 +3,7 @@
 import { describeQuorumLoss } from '../../api/quorum-loss-text.ts';
 import type { EtcdCluster, RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 type RecoveryPlan =
   | {
@@ -59,7 +59,7 @@ export function planRecovery(
 
 /**
  * Returns the newest one-time backup of the cluster, or undefined if it has only a schedule.
- * @throws CtlError if there is neither
+ * @throws PluginError if there is neither
  */
 export function defaultBackupOf({ metadata }: EtcdCluster, all: readonly CachedBackup[]): string | undefined {
   const own = all.filter(({ cluster, isDeleted }) => cluster === metadata.name && !isDeleted);
@@ -69,7 +69,7 @@ export function defaultBackupOf({ metadata }: EtcdCluster, all: readonly CachedB
     .filter(({ createdAtMs }) => createdAtMs >= Date.parse(metadata.creationTimestamp ?? ''))
     .toSorted((a, b) => b.createdAtMs - a.createdAtMs);
   if (newest === undefined && !own.some(({ isSchedule }) => isSchedule)) {
-    throw new CtlError(
+    throw new PluginError(
       'BACKUP_PLACE_UNKNOWN',
       `${metadata.name} has no backup schedule and no completed backup; name an EtcdBackup after --from-backup`,
     );

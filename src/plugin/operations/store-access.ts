@@ -18,7 +18,7 @@ import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 
 export type StoreAccessOptions = {
   readonly from: string;
@@ -40,7 +40,7 @@ export async function resolveStoreAccess(
   const { env } = process;
   const bucket = parseStoreUrl(options.from, env);
   if (bucket === undefined || bucket.kind === 'folder') {
-    throw new CtlError(
+    throw new PluginError(
       'BACKUP_PLACE_UNKNOWN',
       `--from must be a URL that starts with s3://, gs:// or azure://, but is "${options.from}".`,
     );
@@ -115,7 +115,7 @@ async function credentialsOf(bucket: Bucket): Promise<Secrets> {
             { accountKey: bucket.accountKey, sasToken: bucket.sasToken },
           ];
   if (!Object.values(values).some(Boolean)) {
-    throw new CtlError(
+    throw new PluginError(
       'REQUEST_REFUSED',
       `the restore Job needs credentials for the bucket. Set ${variables}, or use --credentials-secret or --service-account.`,
     );
@@ -167,7 +167,7 @@ async function readText(path: string | undefined): Promise<string | undefined> {
   return path === undefined
     ? undefined
     : readFile(path, 'utf8').catch((error: unknown) => {
-        throw new CtlError('FILE_UNUSABLE', `cannot read ${path}: ${errorText(error)}.`);
+        throw new PluginError('FILE_UNUSABLE', `cannot read ${path}: ${errorText(error)}.`);
       });
 }
 

@@ -1,6 +1,6 @@
 /** Plans the intermediate versions of an upgrade, using the same rules as the operator. */
 
-import { versionStep } from '../../model/allowed-version-changes.ts';
+import { checkVersionChange } from '../../model/allowed-version-changes.ts';
 import {
   type EtcdVersion,
   formatEtcdVersion,
@@ -27,7 +27,7 @@ export function planUpgrade(running: EtcdVersion, target: EtcdVersion, hasSchedu
   const steps: UpgradeStep[] = [];
   let from = running;
   for (;;) {
-    const direct = versionStep(from, target);
+    const direct = checkVersionChange(from, target);
     if (direct.kind === 'none') {
       return { kind: 'steps', steps };
     }
@@ -52,7 +52,7 @@ function nextIntermediateVersion(from: EtcdVersion, target: EtcdVersion): EtcdVe
     : tested.find(({ minor, patch }) =>
         minor === from.minor
           ? patch > from.patch &&
-            versionStep(from, { ...from, minor: minor + 1, patch: 0 }).kind === 'blocked'
+            checkVersionChange(from, { ...from, minor: minor + 1, patch: 0 }).kind === 'blocked'
           : minor === from.minor + 1 && minor < target.minor,
       );
 }

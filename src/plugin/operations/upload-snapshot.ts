@@ -20,7 +20,7 @@ import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { tryList } from '../checked-api.ts';
 import { kubectlFlags, kubectlMissingError } from '../kubectl.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import { followObject } from './follow-progress.ts';
 
 /** A restore Job has as many attempts. */
@@ -29,7 +29,7 @@ const POLL_MS = 1_000;
 /** Progress is shown in steps of this many percent, so that a log gets few lines. */
 const PERCENT_STEP = 5;
 
-/** @throws CtlError FILE_UNUSABLE */
+/** @throws PluginError FILE_UNUSABLE */
 export async function identifyFile(path: string, signal: AbortSignal): Promise<RestoreUpload> {
   const hash = createHash('sha256');
   try {
@@ -40,7 +40,7 @@ export async function identifyFile(path: string, signal: AbortSignal): Promise<R
     await pipeline(createReadStream(path), hash, { signal });
     return { sha256: hash.digest('hex'), bytes: stats.size };
   } catch (error) {
-    throw new CtlError('FILE_UNUSABLE', `cannot read ${path}: ${errorText(error)}.`);
+    throw new PluginError('FILE_UNUSABLE', `cannot read ${path}: ${errorText(error)}.`);
   }
 }
 
@@ -75,7 +75,7 @@ export async function uploadSnapshot(context: CommandContext, name: string, path
   } finally {
     line.end();
   }
-  throw new CtlError(
+  throw new PluginError(
     'UPLOAD_FAILED',
     `the upload failed ${ATTEMPTS_MAX} times: ${failures.at(-1)}. Nothing was restored. Delete EtcdRestore ${name}, and try again.`,
   );

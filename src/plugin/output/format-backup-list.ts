@@ -53,7 +53,7 @@ function extended(
       };
 }
 
-export function catalogText(stores: readonly ListedStore[]): string {
+export function formatBackupList(stores: readonly ListedStore[]): string {
   return stores.map(storeText).join('\n');
 }
 

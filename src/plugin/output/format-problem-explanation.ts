@@ -13,7 +13,7 @@ const REFERENCE_CHARS_MIN = 20;
 const SEE_ABOVE = '(see above)';
 
 /** Formats the cause and the next command in the first line, then other problems and the timeline. */
-export function explanationText(
+export function formatProblemExplanation(
   { troubles: allProblems, otherwise, timeline, unseen }: Explanation,
   paint: Paint,
 ): string {

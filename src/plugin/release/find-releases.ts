@@ -17,7 +17,7 @@ import { clusterNotFoundError, findClusters } from '../inspect/find-clusters.ts'
 import type { InspectedCluster, ReleaseJob } from '../inspect/observed-cluster-state.ts';
 import { readPods } from '../inspect/parse-cluster-and-pods.ts';
 import { readAgentStatus } from '../inspect/query-agents.ts';
-import { CtlError } from '../plugin-error.ts';
+import { PluginError } from '../plugin-error.ts';
 import { summarizeRelease } from './summarize-release.ts';
 
 /** An undefined namespace or name matches all. */
@@ -30,7 +30,7 @@ type Found = {
   readonly names: readonly string[];
 };
 
-/** @throws CtlError if EtcdClusters cannot be listed and there is no release */
+/** @throws PluginError if EtcdClusters cannot be listed and there is no release */
 export async function findClustersAndReleases(
   context: CommandContext,
   { namespace, name }: Selection,
@@ -40,7 +40,7 @@ export async function findClustersAndReleases(
     findClusters(context, namespace).catch(keepIfCrdMayBeMissing),
   ]);
   const sets = listed.filter((set) => readChartAnnotation(set) !== undefined);
-  const all = managed instanceof CtlError ? [] : managed;
+  const all = managed instanceof PluginError ? [] : managed;
   const isSelected = ({ metadata }: { readonly metadata: { readonly name: string } }): boolean =>
     name === undefined || metadata.name === name;
   const clusters = all.filter(({ cluster }) => isSelected(cluster));
@@ -57,7 +57,7 @@ export async function findClustersAndReleases(
   ) {
     clusters.push(await inspectRelease(context, name, undefined));
   }
-  if (managed instanceof CtlError && sets.length + clusters.length === 0) {
+  if (managed instanceof PluginError && sets.length + clusters.length === 0) {
     throw managed;
   }
   return {
@@ -66,7 +66,7 @@ export async function findClustersAndReleases(
   };
 }
 
-/** @throws CtlError if the current namespace has neither an EtcdCluster nor a release with this name */
+/** @throws PluginError if the current namespace has neither an EtcdCluster nor a release with this name */
 export async function findClusterOrRelease(context: CommandContext, name: string): Promise<InspectedCluster> {
   const { clusters, names } = await findClustersAndReleases(context, { namespace: context.namespace, name });
   const [found] = clusters;
@@ -77,8 +77,11 @@ export async function findClusterOrRelease(context: CommandContext, name: string
 }
 
 /** Without the CRDs, no role of a namespace includes EtcdClusters, so the API server denies the request. */
-function keepIfCrdMayBeMissing(error: unknown): CtlError {
-  if (error instanceof CtlError && (error.code === 'DEFINITIONS_MISSING' || error.code === 'ACCESS_DENIED')) {
+function keepIfCrdMayBeMissing(error: unknown): PluginError {
+  if (
+    error instanceof PluginError &&
+    (error.code === 'DEFINITIONS_MISSING' || error.code === 'ACCESS_DENIED')
+  ) {
     return error;
   }
   throw error;

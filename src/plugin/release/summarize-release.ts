@@ -32,7 +32,7 @@ import type { AgentAnswer } from '../inspect/query-agents.ts';
 /** `answer` is undefined if the agent cannot be queried, because its Pod has no address or its node is lost. */
 type QueriedPod = InspectedPod & { readonly answer: AgentAnswer | undefined };
 
-export type ReleaseFacts = {
+export type ReleaseSummaryInput = {
   readonly name: string;
   readonly namespace: string;
   readonly nowMs: number;
@@ -46,7 +46,7 @@ export type ReleaseFacts = {
 /** The same period as in the alert EtcdCertificateExpiring. */
 const EXPIRY_WARNING_MS = 7 * 86_400_000;
 
-export function summarizeRelease(facts: ReleaseFacts): InspectedCluster {
+export function summarizeRelease(facts: ReleaseSummaryInput): InspectedCluster {
   const { name, namespace, set, jobs } = facts;
   const observed = observedClusterOf(facts);
   const members = memberStatuses(observed);
@@ -87,7 +87,14 @@ export function summarizeRelease(facts: ReleaseFacts): InspectedCluster {
   };
 }
 
-function observedClusterOf({ name, namespace, nowMs, set, record, pods }: ReleaseFacts): ObservedCluster {
+function observedClusterOf({
+  name,
+  namespace,
+  nowMs,
+  set,
+  record,
+  pods,
+}: ReleaseSummaryInput): ObservedCluster {
   const statefulSet = readStatefulSet(set);
   const { creationTimestamp } = set?.metadata ?? {};
   const reportOf = ({ answer }: QueriedPod): AgentReport =>
@@ -147,7 +154,7 @@ function phaseOf(observed: ObservedCluster): ClusterPhase {
 }
 
 function findProblems(
-  facts: ReleaseFacts,
+  facts: ReleaseSummaryInput,
   observed: ObservedCluster,
   members: readonly MemberStatus[],
 ): readonly ClusterProblem[] {
@@ -185,7 +192,7 @@ function findExpiringCertificates({ pods, nowMs }: ObservedCluster): readonly Cl
 }
 
 function findQuorumLoss(
-  facts: ReleaseFacts,
+  facts: ReleaseSummaryInput,
   observed: ObservedCluster,
   members: readonly MemberStatus[],
 ): readonly ClusterProblem[] {
@@ -201,7 +208,10 @@ function findQuorumLoss(
 }
 
 /** Helm does not record where a chart came from. Without a parent chart, the default is the path in the manual. */
-function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed: ObservedCluster): string {
+function recoveryAdvice(
+  { name, namespace, nowMs, set }: ReleaseSummaryInput,
+  observed: ObservedCluster,
+): string {
   const release = set?.metadata.annotations?.['meta.helm.sh/release-name'] ?? name;
   const { valuesKey } = readChartAnnotation(set) ?? {};
   const survivors = survivorsOf(observed);

@@ -1,5 +1,5 @@
 import type { CronJob, EnvVar, Job, JobSpec } from '../../adapters/kube/kubernetes-models.ts';
-import { timeSpanMs } from '../../api/parse-duration.ts';
+import { parseDurationMs } from '../../api/parse-duration.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import type { Labels } from '../../api/types/kubernetes.ts';
@@ -124,8 +124,8 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
     ...(spec.rateLimit === undefined
       ? {}
       : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),
-    precedes: backup.precedes,
-    ...(spec.schedule === undefined && spec.ttl !== undefined ? { ttlMs: timeSpanMs(spec.ttl) } : {}),
+    ...(backup.precedes === undefined ? {} : { precedes: backup.precedes }),
+    ...(spec.schedule === undefined && spec.ttl !== undefined ? { ttlMs: parseDurationMs(spec.ttl) } : {}),
     schedule: spec.schedule === undefined ? null : scheduleOf(backup),
   };
 }
@@ -157,7 +157,7 @@ function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupJobConf
   } = backup.spec;
   const { maxBackups, maxAge, changesMaxAge, keep } = retentionPolicy;
   // Earlier releases admitted a maxAge of zero, which is treated as not set.
-  const maxAgeMs = maxAge === undefined ? 0 : timeSpanMs(maxAge);
+  const maxAgeMs = maxAge === undefined ? 0 : parseDurationMs(maxAge);
   return {
     ...(continuous === undefined ? {} : { maxLagMs: maxLagMsOf(continuous) }),
     ...(continuous === undefined || drill === undefined ? {} : { isTested: true }),
@@ -165,12 +165,12 @@ function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupJobConf
     retention: {
       maxBackups,
       ...(maxAgeMs === 0 ? {} : { maxAgeMs }),
-      ...(changesMaxAge === undefined ? {} : { changesMaxAgeMs: timeSpanMs(changesMaxAge) }),
+      ...(changesMaxAge === undefined ? {} : { changesMaxAgeMs: parseDurationMs(changesMaxAge) }),
       keep,
     },
   };
 }
 
 export function maxLagMsOf({ maxLag }: NonNullable<EtcdBackupSpec['continuous']>): number {
-  return maxLag === undefined ? MAX_LAG_MS_DEFAULT : Math.max(MAX_LAG_MS_MIN, timeSpanMs(maxLag));
+  return maxLag === undefined ? MAX_LAG_MS_DEFAULT : Math.max(MAX_LAG_MS_MIN, parseDurationMs(maxLag));
 }

@@ -56,7 +56,7 @@ export type OperatorDeployment = {
 };
 
 /** The facts from which a command is computed. A list is undefined or empty if the user cannot read its objects. */
-export type CommandContext = {
+export type AdviceContext = {
   readonly programs: CommandPrefixes;
   readonly cluster: TypedCluster;
   /** Set for a release of the etcd chart. No EtcdCluster exists then, so no command may refer to one. */
@@ -68,7 +68,7 @@ export type CommandContext = {
 };
 
 /** Returns a command that works as typed, or undefined if the command would not help in this context. */
-export type CommandBuilder = (context: CommandContext, symptom: Symptom) => string | undefined;
+export type CommandBuilder = (context: AdviceContext, symptom: Symptom) => string | undefined;
 
 type SummaryFacts = {
   /** One or several members, or the cluster. The sentence must be grammatical for each of these. */

@@ -5,7 +5,7 @@ import { REASONS } from '../../model/agent-decision-reasons.ts';
 import { KUBERNETES_ROWS } from './advice-for-kubernetes-problems.ts';
 import { QUORATE_ROWS } from './advice-for-quorate-problems.ts';
 import {
-  type CommandContext,
+  type AdviceContext,
   type KubernetesRow,
   PLUGIN_REASONS,
   type QuorateReason,
@@ -78,7 +78,7 @@ export function summarizeSymptom(symptom: Symptom, subject: string): string {
 }
 
 /** Returns the first applicable command of the matching rows, or else a command that describes the affected object. */
-export function suggestCommand(symptom: Symptom, context: CommandContext): string {
+export function suggestCommand(symptom: Symptom, context: AdviceContext): string {
   const { member, object } = symptom;
   const [command] = matchRows(symptom).flatMap(({ row }) => row.command?.(context, symptom) ?? []);
   const kind = context.release ? 'statefulset' : 'etcd';

@@ -3,7 +3,7 @@ import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { formatEtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import type { TypedCluster } from '../read/observed-cluster.ts';
-import type { CommandBuilder, CommandContext, OperatorDeployment } from './diagnosis-entry-types.ts';
+import type { AdviceContext, CommandBuilder, OperatorDeployment } from './diagnosis-entry-types.ts';
 import { patchCommand } from './patch-command.ts';
 import { largerVolumePatch } from './suggested-spec-patches.ts';
 
@@ -37,7 +37,7 @@ export function runPlugin(subcommand: string, flags = ''): CommandBuilder {
 
 /** Builds a merge patch of the cluster's spec, unless `fields` returns undefined. */
 export function patchSpec(
-  fields: (spec: EtcdClusterSpec, context: CommandContext) => object | undefined,
+  fields: (spec: EtcdClusterSpec, context: AdviceContext) => object | undefined,
 ): CommandBuilder {
   return (context) => {
     const { programs, cluster, release } = context;

@@ -9,7 +9,7 @@ import { PORTS } from '../ports.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import type { RestoreJobConfig } from './restore-job-config.ts';
 
-export type RestoreTarget = {
+export type RestoreJobTarget = {
   readonly names: ObjectNames;
   readonly namespace: string;
   readonly clusterDomain: string;
@@ -31,7 +31,7 @@ export type RestoreProgress = Pick<
 type RestoreOptions = { readonly bumpsRevision: boolean; readonly skipsHashCheck: boolean };
 
 export function restoreInputsOf(
-  cluster: RestoreTarget,
+  cluster: RestoreJobTarget,
   { uid, survivor, revisionFloor, selection }: RestoreProgress,
   { bumpsRevision, skipsHashCheck }: RestoreOptions,
 ): Pick<RestoreJobConfig, 'target' | 'snapshot' | 'pinned'> {
@@ -53,7 +53,7 @@ export function restoreInputsOf(
 
 /** Selects the data of a surviving member. A Job spec cannot change, so only a running Job may set `host` to an address. */
 export function survivorPickOf(
-  cluster: RestoreTarget,
+  cluster: RestoreJobTarget,
   member: string,
   maxLearners: number,
   host = hostOf(cluster, member),
@@ -63,6 +63,6 @@ export function survivorPickOf(
   return { kind: 'survivor', member, maxLearners, url: `${origin}/data` };
 }
 
-function hostOf({ names, namespace, clusterDomain }: RestoreTarget, member: string): string {
+function hostOf({ names, namespace, clusterDomain }: RestoreJobTarget, member: string): string {
   return memberHostOf(names, member, namespace, clusterDomain);
 }

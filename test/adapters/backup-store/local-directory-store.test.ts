@@ -4,7 +4,7 @@ import { link } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import {
-  createFolderStore,
+  createLocalDirectoryStore,
   listDirectory,
 } from '../../../src/adapters/backup-store/local-directory-store.ts';
 import { inChunks } from '../../jobs/byte-fixtures.ts';
@@ -21,11 +21,11 @@ function createFiles(folder: string, files: readonly string[]): void {
 }
 
 describe('a directory store', () => {
-  itSatisfiesStoreContract(async () => createFolderStore(aStoreDirectory()));
+  itSatisfiesStoreContract(async () => createLocalDirectoryStore(aStoreDirectory()));
 
   it("stores an object at the store's location plus the object name", async () => {
     const folder = aStoreDirectory();
-    const store = createFolderStore(folder);
+    const store = createLocalDirectoryStore(folder);
     await store.write('a/b', inChunks(Buffer.from('c')), NEVER);
     assert.equal(readFileSync(`${store.place}a/b`, 'utf8'), 'c');
   });
@@ -41,7 +41,7 @@ describe('a directory store', () => {
     ];
     createFiles(folder, files);
     const remainingAfter = async (olderThanMs: number) => {
-      await createFolderStore(folder).removeIncompleteWrites(
+      await createLocalDirectoryStore(folder).removeIncompleteWrites(
         { prefix: 'team/', isOwn: (name) => name.endsWith('.db'), olderThanMs },
         NEVER,
       );
@@ -53,7 +53,7 @@ describe('a directory store', () => {
 
   it('removes the partial file of a deeply nested object, without searching the segments', async () => {
     const folder = aStoreDirectory();
-    const store = createFolderStore(folder);
+    const store = createLocalDirectoryStore(folder);
     const part = `.${crypto.randomUUID()}.part`;
     createFiles(folder, [`team/demo/1/snapshots/old.db${part}`, `team/demo/1/changes/old${part}`]);
     const seen: string[] = [];
@@ -69,7 +69,7 @@ describe('a directory store', () => {
 
   it('removes directories that became empty, but not its own directory', async () => {
     const folder = aStoreDirectory();
-    const store = createFolderStore(folder);
+    const store = createLocalDirectoryStore(folder);
     createFiles(folder, ['a/b/c/1', 'a/2']);
     await store.remove('a/b/c/1', NEVER);
     assert.deepEqual(readdirSync(join(folder, 'a')), ['2']);
@@ -79,7 +79,7 @@ describe('a directory store', () => {
 
   it('completes a write whose directory a concurrent deletion removes', async () => {
     let links = 0;
-    const store = createFolderStore(aStoreDirectory(), (temporary, path) => {
+    const store = createLocalDirectoryStore(aStoreDirectory(), (temporary, path) => {
       if (++links === 1) {
         rmdirSync(dirname(String(path)));
       }
@@ -93,7 +93,7 @@ describe('a directory store', () => {
     const folder = aStoreDirectory();
     createFiles(folder, ['a/1', 'b/1']);
     const names: string[] = [];
-    for await (const { name } of createFolderStore(folder).list('', NEVER)) {
+    for await (const { name } of createLocalDirectoryStore(folder).list('', NEVER)) {
       names.push(name);
       createFiles(folder, ['b/2']);
     }
@@ -118,7 +118,7 @@ describe('a directory store', () => {
     createFiles(folder, ['store/a', 'other/a']);
     for (const prefix of ['../', '../other/', './', '/']) {
       assert.deepEqual(
-        await Array.fromAsync(createFolderStore(join(folder, 'store')).list(prefix, NEVER)),
+        await Array.fromAsync(createLocalDirectoryStore(join(folder, 'store')).list(prefix, NEVER)),
         [],
       );
     }
@@ -128,11 +128,11 @@ describe('a directory store', () => {
     const folder = aStoreDirectory();
     mkdirSync(join(folder, 'lost+found'));
     writeFileSync(join(folder, 'lost+found', '#12'), '');
-    assert.deepEqual(await Array.fromAsync(createFolderStore(folder).list('', NEVER)), []);
+    assert.deepEqual(await Array.fromAsync(createLocalDirectoryStore(folder).list('', NEVER)), []);
   });
 
   it('rejects a name that could point outside the directory', async () => {
-    const store = createFolderStore(aStoreDirectory());
+    const store = createLocalDirectoryStore(aStoreDirectory());
     for (const name of ['../x', 'a/../../x', '/x', 'a//b', '.']) {
       await assert.rejects(store.write(name, inChunks(Buffer.of(1)), NEVER), { code: 'STORE_REFUSED' });
     }
@@ -142,5 +142,5 @@ describe('a directory store', () => {
 describe('a volume without hard links, such as Azure Files', () => {
   const unsupported = () =>
     Promise.reject(Object.assign(new Error('link'), { code: 'ENOTSUP', syscall: 'link' }));
-  itSatisfiesStoreContract(async () => createFolderStore(aStoreDirectory(), unsupported));
+  itSatisfiesStoreContract(async () => createLocalDirectoryStore(aStoreDirectory(), unsupported));
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
-import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
+import { createLocalDirectoryStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
 import { rateLimitedStore } from '../../../src/adapters/backup-store/rate-limited-store.ts';
 import { inChunks } from '../../jobs/byte-fixtures.ts';
 import { itSatisfiesStoreContract } from './store-contract.ts';
 import { aStoreDirectory } from './store-directory-fixture.ts';
 
-const aFolder = (): BackupStore => createFolderStore(aStoreDirectory());
+const aFolder = (): BackupStoreClient => createLocalDirectoryStore(aStoreDirectory());
 
 describe('a store with a rate limit', () => {
   itSatisfiesStoreContract(async () => rateLimitedStore(aFolder(), 1e12));

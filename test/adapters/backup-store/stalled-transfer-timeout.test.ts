@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
 import { stallGuardedStore } from '../../../src/adapters/backup-store/stalled-transfer-timeout.ts';
 import { aMemoryStore } from '../../jobs/support/memory-store.ts';
 import { itSatisfiesStoreContract } from './store-contract.ts';
@@ -10,7 +10,7 @@ describe('a store with a stall timeout', () => {
 
   it('releases a listing that the caller stops early', async (t) => {
     let isReleased = false;
-    const list: BackupStore['list'] = async function* () {
+    const list: BackupStoreClient['list'] = async function* () {
       try {
         yield { name: 'a', bytes: 0, modifiedAtMs: 0 };
       } finally {
@@ -25,7 +25,7 @@ describe('a store with a stall timeout', () => {
 
   it('aborts a listing that stalls, and does not wait for it', async (t) => {
     let inner: AbortSignal | undefined;
-    const list: BackupStore['list'] = async function* (_prefix, signal) {
+    const list: BackupStoreClient['list'] = async function* (_prefix, signal) {
       inner = signal;
       yield await new Promise<never>(() => {});
     };

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
 import { allOf, inChunks } from '../../jobs/byte-fixtures.ts';
 import { seededBytes } from '../../support/test-seed.ts';
 
 const NEVER = new AbortController().signal;
 
 /** Registers the tests that every store must pass. `open` returns an empty store with its own path. */
-export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<BackupStore>): void {
-  const names = async (store: BackupStore, prefix = '', after?: string): Promise<readonly string[]> =>
+export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<BackupStoreClient>): void {
+  const names = async (store: BackupStoreClient, prefix = '', after?: string): Promise<readonly string[]> =>
     (await Array.fromAsync(store.list(prefix, NEVER, after))).map(({ name }) => name);
 
   it('returns the stored data, for small and multipart objects', async (t) => {
@@ -114,7 +114,7 @@ export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<Backu
 }
 
 /** Writes, lists, reads and deletes one object. */
-export async function assertRoundTrip(store: BackupStore): Promise<void> {
+export async function assertRoundTrip(store: BackupStoreClient): Promise<void> {
   const list = async () => (await Array.fromAsync(store.list('trip/', NEVER))).map(({ name }) => name);
   await store.write('trip/a.db', inChunks(Buffer.from('data')), NEVER);
   assert.deepEqual(await list(), ['trip/a.db']);

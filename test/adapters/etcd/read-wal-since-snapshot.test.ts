@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { createEtcd3Clients } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
-import { readLogTail } from '../../../src/adapters/etcd/read-wal-since-snapshot.ts';
+import { readWalSinceSnapshot } from '../../../src/adapters/etcd/read-wal-since-snapshot.ts';
 import type { LogTail } from '../../../src/model/wal-v2-entry-scan-result.ts';
 import { startEtcd } from '../../support/etcd-process.ts';
 import fc from '../../support/fast-check.ts';
@@ -66,21 +66,24 @@ const THIRD: Piece = [4n, [{ commit: 3n }, { entry: 4n, data: PUT }, { commit: 4
 
 describe('the WAL in a data directory', () => {
   it('is read from its first segment if there is no snapshot', async (t) => {
-    assert.deepEqual(await readLogTail(await aDataDirectory(t, [FIRST]), 6, t.signal), read(2n, 2n, 1n));
+    assert.deepEqual(
+      await readWalSinceSnapshot(await aDataDirectory(t, [FIRST]), 6, t.signal),
+      read(2n, 2n, 1n),
+    );
   });
 
   it('is read across segments, from the snapshot that etcd would start with', async (t) => {
     const pieces = [FIRST, SECOND, THIRD];
     const withFile = await aDataDirectory(t, pieces, [[1n, 2n]]);
-    assert.deepEqual(await readLogTail(withFile, 6, t.signal), read(2n, 4n));
+    assert.deepEqual(await readWalSinceSnapshot(withFile, 6, t.signal), read(2n, 4n));
     const withoutFile = await aDataDirectory(t, pieces);
     assert.deepEqual(
-      await readLogTail(withoutFile, 6, t.signal),
+      await readWalSinceSnapshot(withoutFile, 6, t.signal),
       read(4n, 4n, 1n),
       '3.6 requires the snapshot file',
     );
     assert.deepEqual(
-      await readLogTail(withoutFile, 7, t.signal),
+      await readWalSinceSnapshot(withoutFile, 7, t.signal),
       read(2n, 4n),
       '3.7 does not require the snapshot file',
     );
@@ -96,7 +99,7 @@ describe('the WAL in a data directory', () => {
         [1n, 4n],
       ],
     );
-    assert.deepEqual(await readLogTail(directory, 6, t.signal), read(2n, 4n));
+    assert.deepEqual(await readWalSinceSnapshot(directory, 6, t.signal), read(2n, 4n));
   });
 
   it('is not read before the snapshot’s segment, so earlier corruption is ignored', async (t) => {
@@ -106,14 +109,14 @@ describe('the WAL in a data directory', () => {
     for (const each of [directory, complete]) {
       await truncate(walPath(each, 0, 0n), 30);
     }
-    assert.deepEqual(await readLogTail(complete, 6, t.signal), read(2n, 5n, 5n));
-    const tail = await readLogTail(directory, 6, t.signal);
+    assert.deepEqual(await readWalSinceSnapshot(complete, 6, t.signal), read(2n, 5n, 5n));
+    const tail = await readWalSinceSnapshot(directory, 6, t.signal);
     assert.match(tail.kind === 'unknown' ? tail.why : '', /^0{16}-0{16}\.wal: it ends in the middle/);
   });
 
   it('is unknown, never clean, if it is missing, has a gap, or cannot be read', async (t) => {
     const why = async (directory: string): Promise<string> => {
-      const tail = await readLogTail(directory, 6, t.signal);
+      const tail = await readWalSinceSnapshot(directory, 6, t.signal);
       assert.equal(tail.kind, 'unknown');
       return tail.why;
     };
@@ -138,7 +141,7 @@ describe('the WAL in a data directory', () => {
   it('is read without a snapshot directory', async (t) => {
     const directory = await aDataDirectory(t, [FIRST]);
     await rm(join(directory, 'member', 'snap'), { recursive: true });
-    assert.deepEqual(await readLogTail(directory, 6, t.signal), read(2n, 2n, 1n));
+    assert.deepEqual(await readWalSinceSnapshot(directory, 6, t.signal), read(2n, 2n, 1n));
   });
 
   it('ends at a truncated last write, at any offset', async (t) => {
@@ -152,7 +155,7 @@ describe('the WAL in a data directory', () => {
       fc.asyncProperty(fc.integer({ min: 0, max: bytes.length }), async (cut) => {
         await writeFile(path, complete.subarray(0, cut));
         const entries = cut >= commit ? 2n : 1n;
-        assert.deepEqual(await readLogTail(directory, 6, t.signal), read(entries, entries + 2n));
+        assert.deepEqual(await readWalSinceSnapshot(directory, 6, t.signal), read(entries, entries + 2n));
       }),
       { examples: [[0], [entry], [entry + 8], [commit - 1], [commit]], numRuns: 40 },
     );
@@ -161,7 +164,7 @@ describe('the WAL in a data directory', () => {
   it('is no longer read after an abort', async (t) => {
     const reason = new Error('enough');
     const directory = await aDataDirectory(t, [FIRST]);
-    await assert.rejects(readLogTail(directory, 6, AbortSignal.abort(reason)), reason);
+    await assert.rejects(readWalSinceSnapshot(directory, 6, AbortSignal.abort(reason)), reason);
   });
 });
 
@@ -188,7 +191,7 @@ describe('the WAL of a real etcd', () => {
       return status.value.raftIndex;
     };
     const tail = async (minor: number): Promise<Extract<LogTail, { kind: 'read' }>> => {
-      const found = await readLogTail(dataDirectory, minor, t.signal);
+      const found = await readWalSinceSnapshot(dataDirectory, minor, t.signal);
       assert.equal(found.kind, 'read');
       return found;
     };

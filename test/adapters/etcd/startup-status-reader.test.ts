@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { PeerHttp } from '../../../src/adapters/etcd/peer-http.ts';
-import { type BootStatus, createBootStatusApi } from '../../../src/adapters/etcd/startup-status-reader.ts';
+import {
+  type BootStatus,
+  createStartupStatusReader,
+} from '../../../src/adapters/etcd/startup-status-reader.ts';
 import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
 import { CLUSTER, id } from '../../support/member-view-fixture.ts';
 
@@ -35,7 +38,7 @@ function read(
         ? { kind: 'answered', value: { clusterId: CLUSTER, members: [] } }
         : { kind: 'unknown', why: 'no answer in time' },
   };
-  return createBootStatusApi(http, peers, 'http://m:2381', 'http://m:2380').read(t.signal);
+  return createStartupStatusReader(http, peers, 'http://m:2381', 'http://m:2380').read(t.signal);
 }
 
 describe('the boot status of an etcd whose client port is not open', () => {

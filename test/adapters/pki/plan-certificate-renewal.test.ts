@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
   type LeafView,
-  planLeaf,
+  planCertificateRenewal,
   type StoredLeaf,
 } from '../../../src/adapters/pki/plan-certificate-renewal.ts';
 
@@ -29,7 +29,7 @@ function stored(fields: Partial<StoredLeaf> = {}): StoredLeaf {
 }
 
 function plan(fields: Partial<LeafView> = {}) {
-  return planLeaf({
+  return planCertificateRenewal({
     nowMs: NOW_MS,
     stored: stored(),
     request: REQUEST,
@@ -44,7 +44,7 @@ function whyOf(fields: Partial<LeafView>): string {
   return step.kind === 'issue' ? step.why : step.kind;
 }
 
-describe('planLeaf', () => {
+describe('planCertificateRenewal', () => {
   it('does nothing until two thirds of the lifetime have passed, and returns that time', () => {
     assert.deepEqual(plan(), { kind: 'rest', againAtMs: NOW_MS + 60 * DAY_MS });
     assert.equal(whyOf({ nowMs: NOW_MS + 60 * DAY_MS }), 'Expiring');

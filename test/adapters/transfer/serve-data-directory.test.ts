@@ -9,7 +9,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { serveData } from '../../../src/adapters/transfer/serve-data-directory.ts';
 import { fetchRestored } from '../../../src/agent/act/apply-volume-decision.ts';
-import type { RestoreSource } from '../../../src/model/restored-data-location.ts';
+import type { RestoredDataLocation } from '../../../src/model/restored-data-location.ts';
 import type { TlsMaterial } from '../../../src/runtime/tls-material.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 
@@ -37,7 +37,7 @@ function createTempDirectory(t: TestContext): string {
   return directory;
 }
 
-async function servedBy(t: TestContext, commonName: string): Promise<RestoreSource> {
+async function servedBy(t: TestContext, commonName: string): Promise<RestoredDataLocation> {
   const data = createTempDirectory(t);
   mkdirSync(join(data, 'member', 'snap'), { recursive: true });
   mkdirSync(join(data, 'member', 'wal'));
@@ -54,7 +54,7 @@ async function servedBy(t: TestContext, commonName: string): Promise<RestoreSour
   return { generation: 2, url: `https://${host}:${PORT}`, listSha256: served.listSha256 };
 }
 
-async function fetchedBy(t: TestContext, commonName: string, source: RestoreSource): Promise<string> {
+async function fetchedBy(t: TestContext, commonName: string, source: RestoredDataLocation): Promise<string> {
   const volume = createTempDirectory(t);
   const options = { volume, identity: await identityOf(commonName), checkFreeSpace: async () => undefined };
   const fetched = await fetchRestored(source, options, t.signal);

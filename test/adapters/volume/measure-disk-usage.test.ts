@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, statfsSync, truncateSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { measureSpace } from '../../../src/adapters/volume/measure-disk-usage.ts';
+import { measureDiskUsage } from '../../../src/adapters/volume/measure-disk-usage.ts';
 
 const MEBIBYTE = 1024 ** 2;
 
@@ -24,14 +24,14 @@ describe('the space on a volume', () => {
   it('is that of the file system if no size was requested', async (t) => {
     const { root, database } = aVolume(t);
     const { blocks, bsize } = statfsSync(root);
-    const space = await measureSpace(root, database, undefined);
+    const space = await measureDiskUsage(root, database, undefined);
     assert.equal(space.sizeBytes, blocks * bsize);
     assert.equal(space.leftBytes, space.freeBytes);
   });
 
   it('is the requested size minus all files if the file system is shared', async (t) => {
     const { root, database } = aVolume(t);
-    const space = await measureSpace(root, database, 8 * MEBIBYTE);
+    const space = await measureDiskUsage(root, database, 8 * MEBIBYTE);
     assert.equal(space.sizeBytes, 8 * MEBIBYTE);
     const taken = space.sizeBytes - space.leftBytes;
     assert.ok(taken >= 2 * MEBIBYTE && taken < 3 * MEBIBYTE, String(taken));
@@ -39,19 +39,19 @@ describe('the space on a volume', () => {
 
   it('is never negative', async (t) => {
     const { root, database } = aVolume(t);
-    assert.equal((await measureSpace(root, database, MEBIBYTE)).leftBytes, 0);
+    assert.equal((await measureDiskUsage(root, database, MEBIBYTE)).leftBytes, 0);
   });
 
   it('is that of the file system until it has been expanded to the requested size', async (t) => {
     const { root, database } = aVolume(t);
     const { blocks, bsize } = statfsSync(root);
-    assert.equal((await measureSpace(root, database, 2 * blocks * bsize)).sizeBytes, blocks * bsize);
+    assert.equal((await measureDiskUsage(root, database, 2 * blocks * bsize)).sizeBytes, blocks * bsize);
   });
 
   it('counts the allocated size of a sparse database, and 0 for a missing database', async (t) => {
     const { root, database } = aVolume(t);
-    const { databaseBytes } = await measureSpace(root, database, undefined);
+    const { databaseBytes } = await measureDiskUsage(root, database, undefined);
     assert.ok(databaseBytes >= MEBIBYTE && databaseBytes < 2 * MEBIBYTE, String(databaseBytes));
-    assert.equal((await measureSpace(root, join(root, 'none'), undefined)).databaseBytes, 0);
+    assert.equal((await measureDiskUsage(root, join(root, 'none'), undefined)).databaseBytes, 0);
   });
 });

@@ -1,5 +1,5 @@
 import type { ActionResult } from '../../../src/agent/act/action-result.ts';
-import { type PerformDeps, perform } from '../../../src/agent/act/apply-decision.ts';
+import { type ApplyDecisionDeps, applyDecision } from '../../../src/agent/act/apply-decision.ts';
 import { createMembershipCalls } from '../../../src/agent/act/membership-calls.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { RULES } from '../../../src/agent/decide/decision-functions.ts';
@@ -35,7 +35,7 @@ export function anAgent() {
   const compared: (readonly string[])[] = [];
   const fetched: string[] = [];
   const stopped: string[] = [];
-  const deps: PerformDeps = {
+  const deps: ApplyDecisionDeps = {
     rules: RULES,
     clock,
     config: anAgentConfig(),
@@ -59,6 +59,6 @@ export function anAgent() {
     t: { signal: AbortSignal },
     decision: Decision,
     view: MemberView = aMemberView(),
-  ): Promise<ActionResult> => perform(deps, view, decision, t.signal);
+  ): Promise<ActionResult> => applyDecision(deps, view, decision, t.signal);
   return { deps, clock, gate, etcd, cluster, volume, log, act, compared, stopped, fetched };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type PerformDeps, perform } from '../../../src/agent/act/apply-decision.ts';
+import { type ApplyDecisionDeps, applyDecision } from '../../../src/agent/act/apply-decision.ts';
 import type { Decision, DecisionOf } from '../../../src/model/agent-decision.ts';
 import { parseFormationRecord } from '../../../src/model/cluster-formation-record.ts';
 import { clientUrlOf } from '../../../src/model/member-names-and-urls.ts';
@@ -254,8 +254,11 @@ describe('a volume change for a restore', () => {
 
   it('fails with its own reason and changes nothing if space is insufficient', async (t) => {
     const { volume, deps } = anAgent();
-    const fetchRestored: PerformDeps['fetchRestored'] = async () => ({ kind: 'no-room', why: 'It is full.' });
-    assert.deepEqual(await perform({ ...deps, fetchRestored }, aMemberView(), TAKE, t.signal), {
+    const fetchRestored: ApplyDecisionDeps['fetchRestored'] = async () => ({
+      kind: 'no-room',
+      why: 'It is full.',
+    });
+    assert.deepEqual(await applyDecision({ ...deps, fetchRestored }, aMemberView(), TAKE, t.signal), {
       kind: 'failed',
       reason: 'RestoreLacksRoom',
       why: 'It is full.',

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { fetchRestored } from '../../../src/agent/act/apply-volume-decision.ts';
-import type { RestoreSource } from '../../../src/model/restored-data-location.ts';
+import type { RestoredDataLocation } from '../../../src/model/restored-data-location.ts';
 import { refusingOrigin, serveHttp, serveTcp } from '../../support/http-origin.ts';
 
 const FILES = { 'member/snap/db': 'all the keys', 'member/wal/0-0.wal': 'a log' };
@@ -27,7 +27,7 @@ function digestOf(text: string): string {
 }
 
 /** Serves these files. `serve` overrides the handling of file requests. */
-async function aSource(t: TestContext, serve?: RequestListener): Promise<RestoreSource> {
+async function aSource(t: TestContext, serve?: RequestListener): Promise<RestoredDataLocation> {
   const files = new Map(Object.entries(FILES).map(([path, text]) => [`/files/${path}`, text]));
   const url = await serveHttp(t, (request, response) => {
     if (request.url === '/list') {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../src/agent/decide/decide.ts';
-import { type ObservationPlan, planObservation } from '../../../src/agent/decide/plan-next-queries.ts';
+import { type ObservationPlan, planNextQueries } from '../../../src/agent/decide/plan-next-queries.ts';
 import { updateHistory } from '../../../src/agent/decide/update-decision-history.ts';
 import { type Decision, type DecisionKind, STAGES } from '../../../src/model/agent-decision.ts';
 import { REASONS } from '../../../src/model/agent-decision-reasons.ts';
@@ -166,7 +166,7 @@ describe('whatever an agent sees, it', () => {
 
   it('joins only if all required facts were queried', () => {
     always((each, decision) => {
-      const wants: ObservationPlan = planObservation(each, false);
+      const wants: ObservationPlan = planNextQueries(each, false);
       if (decision.kind === 'join-as-learner' || decision.kind === 'start-joined') {
         assert.ok(wants.api && wants.contacts && wants.siblings && wants.ownName);
       }

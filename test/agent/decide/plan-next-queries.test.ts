@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planObservation } from '../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../src/agent/decide/plan-next-queries.ts';
 import type { MemberView } from '../../../src/model/agent-observed-state.ts';
 import type { ContactedMember } from '../../../src/model/member-list-query-result.ts';
 import {
@@ -41,12 +41,12 @@ function aLeader(members: readonly ContactedMember[], fields: Partial<MemberView
 describe('the observation plan', () => {
   it('is empty while etcd is absent, starting or unresponsive', () => {
     for (const etcd of [{ kind: 'absent' } as const, { kind: 'unresponsive' } as const, STARTING]) {
-      assert.deepEqual(planObservation(aMemberView({ etcd }), false), NOTHING);
+      assert.deepEqual(planNextQueries(aMemberView({ etcd }), false), NOTHING);
     }
   });
 
   it('has everything except reachability at the gate with an empty volume', () => {
-    const wants = planObservation(aMemberView({ volume: emptyVolume() }), false);
+    const wants = planNextQueries(aMemberView({ volume: emptyVolume() }), false);
     assert.deepEqual(wants, {
       api: true,
       voters: 'peers',
@@ -61,24 +61,24 @@ describe('the observation plan', () => {
   });
 
   it('is brief at the gate with own data, which starts without waiting', () => {
-    const wants = planObservation(aMemberView({ volume: dataVolume() }), false);
+    const wants = planNextQueries(aMemberView({ volume: dataVolume() }), false);
     assert.deepEqual(wants, { ...NOTHING, api: true, voters: 'peers', brief: true });
   });
 
   it('is not brief while a destructive decision is being confirmed', () => {
-    const wants = planObservation(aMemberView({ volume: dataVolume() }), true);
+    const wants = planNextQueries(aMemberView({ volume: dataVolume() }), true);
     assert.equal(wants.brief, false);
     assert.equal(wants.contacts, true);
   });
 
   it('is not brief after a failed start, because the member may have been removed (F17)', () => {
     const etcd = { kind: 'at-gate', sinceMs: 0, failedStarts: 1 } as const;
-    assert.equal(planObservation(aMemberView({ volume: dataVolume(), etcd }), false).brief, false);
+    assert.equal(planNextQueries(aMemberView({ volume: dataVolume(), etcd }), false).brief, false);
   });
 
   it('is not brief if the marker records that the member was removed (F17)', () => {
     const brief = (removedMember: typeof FOREIGN_CLUSTER): boolean =>
-      planObservation(aMemberView({ volume: dataVolume({ removedMember }) }), false).brief;
+      planNextQueries(aMemberView({ volume: dataVolume({ removedMember }) }), false).brief;
     assert.equal(brief(memberId(1)), false);
     assert.equal(brief(memberId(7)), true, 'the removal of another member does not matter');
   });
@@ -90,18 +90,18 @@ describe('the observation plan', () => {
       { kind: 'unreadable', why: 'EIO' } as const,
     ];
     for (const volume of volumes) {
-      assert.equal(planObservation(aMemberView({ volume }), false).brief, false);
+      assert.equal(planNextQueries(aMemberView({ volume }), false).brief, false);
     }
   });
 
   it('has nothing for a learner that waits for its client port', () => {
     const view = aVoter({ etcd: running({ isLearner: true, isPublishing: true }) });
-    assert.deepEqual(planObservation(view, false), NOTHING);
+    assert.deepEqual(planNextQueries(view, false), NOTHING);
   });
 
   it('has the peers, the siblings and reachability for a learner', () => {
     const view = aVoter({ etcd: running({ isLearner: true }) });
-    assert.deepEqual(planObservation(view, false), {
+    assert.deepEqual(planNextQueries(view, false), {
       ...NOTHING,
       api: true,
       voters: 'peers',
@@ -112,16 +112,16 @@ describe('the observation plan', () => {
   });
 
   it('has only the local member list for a settled voter', () => {
-    assert.deepEqual(planObservation(aVoter(), false), { ...NOTHING, voters: 'own' });
+    assert.deepEqual(planNextQueries(aVoter(), false), { ...NOTHING, voters: 'own' });
   });
 
   it('has the members’ peer ports, but not the API, for a settled leader', () => {
-    assert.deepEqual(planObservation(aLeader(ALL), false), { ...NOTHING, voters: 'own', contacts: true });
+    assert.deepEqual(planNextQueries(aLeader(ALL), false), { ...NOTHING, voters: 'own', contacts: true });
   });
 
   it('has the API for a voter whose marker does not record the formed cluster yet', () => {
     for (const marker of [{ released: false }, { clusterId: null }, { clusterUid: null }]) {
-      assert.equal(planObservation(aVoter({ volume: dataVolume(marker) }), false).api, true);
+      assert.equal(planNextQueries(aVoter({ volume: dataVolume(marker) }), false).api, true);
     }
   });
 
@@ -136,22 +136,22 @@ describe('the observation plan', () => {
       [aMember(0), aMember(1), aMember(2, { isLearner: true })],
     ];
     for (const members of lists) {
-      const wants = planObservation(aLeader(members), false);
+      const wants = planNextQueries(aLeader(members), false);
       assert.deepEqual([wants.api, wants.siblingPods], [true, true]);
     }
   });
 
   it('does not have the API for a leader that cannot connect to its own peer port', () => {
     const members = [aMember(0), aMember(1, { contact: { kind: 'silent' } }), aMember(2)];
-    assert.equal(planObservation(aLeader(members), false).api, false);
+    assert.equal(planNextQueries(aLeader(members), false).api, false);
   });
 
   it('does not have the API for a leader without a member list', () => {
-    assert.equal(planObservation(aLeader([], { voters: { kind: 'unasked' } }), false).api, false);
+    assert.equal(planNextQueries(aLeader([], { voters: { kind: 'unasked' } }), false).api, false);
   });
 
   it('has the API whenever a voter confirms a decision', () => {
-    assert.equal(planObservation(aVoter(), true).api, true);
-    assert.equal(planObservation(aLeader(ALL), true).siblingPods, true);
+    assert.equal(planNextQueries(aVoter(), true).api, true);
+    assert.equal(planNextQueries(aLeader(ALL), true).siblingPods, true);
   });
 });

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import type { ApiAccess } from '../../../src/agent/kubernetes/api-server-requests.ts';
-import { createHttpClusterApi } from '../../../src/agent/kubernetes/http-kubernetes-client.ts';
-import type { ClusterApi } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import { createHttpKubernetesClient } from '../../../src/agent/kubernetes/http-kubernetes-client.ts';
+import type { KubernetesClient } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
 import {
   createHttpClient,
   type HttpClient,
@@ -13,8 +13,8 @@ export function apiOver(
   http: HttpClient,
   apiUrl = 'http://api',
   readAccess: () => Promise<ApiAccess> = async () => ({}),
-): ClusterApi {
-  return createHttpClusterApi({
+): KubernetesClient {
+  return createHttpKubernetesClient({
     http,
     clock: aManualClock(42),
     apiUrl,

@@ -2,8 +2,8 @@ import type { TestContext } from 'node:test';
 import { createMembershipCalls } from '../../../src/agent/act/membership-calls.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { RULES } from '../../../src/agent/decide/decision-functions.ts';
-import type { ClusterApi } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
-import { type LeaveDeps, leave } from '../../../src/agent/leave/run-prestop-hook.ts';
+import type { KubernetesClient } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import { type LeaveDeps, runPreStopHook } from '../../../src/agent/leave/run-prestop-hook.ts';
 import { createAddressBook } from '../../../src/agent/observe/host-name-resolver.ts';
 import { LocalEtcdProbe } from '../../../src/agent/observe/local-etcd-probe.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
@@ -43,7 +43,7 @@ export function createLeavingMember(
   const resolver = aFakeResolver(
     Object.fromEntries([0, 1, 2, 3].map((ordinal) => [hostOf(NAMES, ordinal), [`127.80.0.1${ordinal}`]])),
   );
-  const api: ClusterApi = {
+  const api: KubernetesClient = {
     ...cluster.api,
     readStatefulSet: (signal) => {
       clock.advance(OBSERVATION_MS);
@@ -89,6 +89,6 @@ export function createLeavingMember(
     clock,
     changes,
     noted: recorded,
-    go: (signal = t.signal) => leave(deps, signal),
+    go: (signal = t.signal) => runPreStopHook(deps, signal),
   };
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { leaveBudgetMs } from '../../../src/agent/decide/leave/decide-prestop-action.ts';
-import type { ClusterApi } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
-import { type LeaveDeps, leave } from '../../../src/agent/leave/run-prestop-hook.ts';
+import type { KubernetesClient } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import { type LeaveDeps, runPreStopHook } from '../../../src/agent/leave/run-prestop-hook.ts';
 import { memberId } from '../../support/member-view-fixture.ts';
 import { createLeavingMember, GRACE_MS, OBSERVATION_MS } from './leaving-member-fixture.ts';
 
@@ -53,7 +53,7 @@ describe('the preStop hook', () => {
       ...local,
       status: { ...local.status, leaderId: null },
     }));
-    const verdict = await leave(deps, t.signal);
+    const verdict = await runPreStopHook(deps, t.signal);
     assert.deepEqual([verdict.kind, verdict.reason], ['stay', 'StillWanted']);
     assert.ok(!etcd.calls.some((call) => call.startsWith('list ')), etcd.calls.join());
   });
@@ -134,7 +134,7 @@ describe('the preStop hook', () => {
         return { kind: 'unknown', why: 'the connection broke' };
       },
     };
-    const verdict = await leave({ ...deps, members }, t.signal);
+    const verdict = await runPreStopHook({ ...deps, members }, t.signal);
     assert.deepEqual([verdict.kind, recorded], ['already-gone', [memberId(2)]]);
     assert.equal(etcd.calls.at(-1), `flush ${etcd.clientUrl(0)}`);
   });
@@ -154,7 +154,7 @@ describe('the preStop hook', () => {
     const { deps, cluster, clock, changes } = createLeavingMember(t);
     cluster.fail('unreachable');
     const backMs = clock.nowMs() + 8 * OBSERVATION_MS;
-    const api: ClusterApi = {
+    const api: KubernetesClient = {
       ...deps.api,
       readStatefulSet: (signal) => {
         if (clock.nowMs() >= backMs) {
@@ -163,7 +163,7 @@ describe('the preStop hook', () => {
         return deps.api.readStatefulSet(signal);
       },
     };
-    assert.equal((await leave({ ...deps, api }, t.signal)).kind, 'leave');
+    assert.equal((await runPreStopHook({ ...deps, api }, t.signal)).kind, 'leave');
     assert.ok(clock.nowMs() >= backMs);
     assert.deepEqual(changes(), ['remove a2']);
   });
@@ -187,11 +187,11 @@ describe('the preStop hook', () => {
 
   it('does not act on the desired size if the state of its own Pod is unknown', async (t) => {
     const { deps, changes } = createLeavingMember(t);
-    const api: ClusterApi = {
+    const api: KubernetesClient = {
       ...deps.api,
       readPod: async () => ({ known: false, why: 'the API server answered 500' }),
     };
-    const verdict = await leave({ ...deps, api }, t.signal);
+    const verdict = await runPreStopHook({ ...deps, api }, t.signal);
     assert.deepEqual([verdict.kind, verdict.reason], ['stay', 'DeadlineReached']);
     assert.deepEqual(changes(), []);
   });
@@ -210,7 +210,7 @@ describe('the preStop hook', () => {
         return deps.maintenance.status(url, signal);
       },
     };
-    assert.deepEqual((await leave({ ...deps, maintenance }, t.signal)).reason, 'StillWanted');
+    assert.deepEqual((await runPreStopHook({ ...deps, maintenance }, t.signal)).reason, 'StillWanted');
     assert.deepEqual(changes(), []);
   });
 
@@ -257,7 +257,7 @@ describe('the preStop hook', () => {
         return isFirst ? { kind: 'unknown', why: 'slow' } : answer;
       },
     };
-    await leave({ ...deps, maintenance }, t.signal);
+    await runPreStopHook({ ...deps, maintenance }, t.signal);
     assert.equal(changes()[0], 'move-leader a1');
   });
 });

@@ -1,4 +1,4 @@
-import type { ClusterApi } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
 import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
 import { aMarker, CLUSTER, formed, memberId } from '../../support/member-view-fixture.ts';
 import { anObservedAgent } from '../../support/observer-fixture.ts';
@@ -22,7 +22,7 @@ function untilAborted(signal: AbortSignal): Promise<{ known: false; why: string 
 }
 
 /** An API that hangs until the caller aborts. */
-export const HANGING_API: ClusterApi = {
+export const HANGING_API: KubernetesClient = {
   readStatefulSet: untilAborted,
   readRecord: untilAborted,
   isNamespaceDeleting: (signal) => untilAborted(signal),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decideRolledBack } from '../../../src/agent/decide/data/detect-rolled-back-volume.ts';
 import { emptyHistory } from '../../../src/agent/decide/update-decision-history.ts';
-import type { ClusterApi } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import type { KubernetesClient } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
 import { known, unknown } from '../../../src/model/known-or-unknown-value.ts';
 import { dnsNameOf } from '../../../src/model/member-names-and-urls.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
@@ -109,7 +109,7 @@ describe('an observation', () => {
   it('treats the intent as unknown if either the StatefulSet or its own Pod is unknown', async (t) => {
     const cluster = aFakeClusterApi();
     const silent = async () => ({ known: false, why: 'the API server answered 500' }) as const;
-    for (const broken of [{ readPod: silent }, { readStatefulSet: silent }] as Partial<ClusterApi>[]) {
+    for (const broken of [{ readPod: silent }, { readStatefulSet: silent }] as Partial<KubernetesClient>[]) {
       const { observer, gate } = aFollower(1, 3, { api: { ...cluster.api, ...broken } });
       gate.ask();
       const view = await observer.observe(HISTORY, false, t.signal);

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createAgentHttp } from '../../../src/agent/observe/peer-agent-http-client.ts';
 import {
+  queryOtherPods,
   type SiblingQuery,
   type SiblingSurveyDeps,
-  surveySiblings,
 } from '../../../src/agent/observe/query-other-pods.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import type { HttpClient } from '../../../src/runtime/http-client.ts';
@@ -58,7 +58,7 @@ describe('a survey of the siblings', () => {
       'http://127.80.0.10:2382/reach?ordinal=1': { reachable: true },
       'http://127.80.0.12:2382/status': anAgentStatus({ ordinal: 2, stage: 'joining', hasData: false }),
     });
-    const found = await surveySiblings(
+    const found = await queryOtherPods(
       depsOf(http, withPods()),
       { ordinals: [0, 2, 3], ...EVERYTHING },
       t.signal,
@@ -105,7 +105,7 @@ describe('a survey of the siblings', () => {
     ];
     for (const [status, isEmpty] of cases) {
       const http = createFakeHttp({ 'http://127.80.0.12:2382/status': status });
-      const [found] = await surveySiblings(
+      const [found] = await queryOtherPods(
         depsOf(http, withPods()),
         { ordinals: [2], ...EVERYTHING },
         t.signal,
@@ -121,7 +121,7 @@ describe('a survey of the siblings', () => {
       { 'http://127.80.0.12:2382/status': anAgentStatus({ stage: 'registered' }) },
       asked,
     );
-    await surveySiblings(depsOf(http, withPods()), { ordinals: [2, 3], ...EVERYTHING }, t.signal);
+    await queryOtherPods(depsOf(http, withPods()), { ordinals: [2, 3], ...EVERYTHING }, t.signal);
     assert.deepEqual(asked, ['http://127.80.0.12:2382/status']);
   });
 
@@ -130,12 +130,12 @@ describe('a survey of the siblings', () => {
     const asked: string[] = [];
     const deps = depsOf(createFakeHttp({}, asked), cluster);
     const query = { ordinals: [0], pods: false, agents: false, reach: false };
-    const [nothing] = await surveySiblings(deps, query, t.signal);
+    const [nothing] = await queryOtherPods(deps, query, t.signal);
     assert.deepEqual(
       [nothing?.pod.known, nothing?.agent.kind, cluster.calls, asked],
       [false, 'silent', [], []],
     );
-    await surveySiblings(deps, { ...query, pods: true }, t.signal);
+    await queryOtherPods(deps, { ...query, pods: true }, t.signal);
     assert.deepEqual([cluster.calls, asked], [['readPod demo-0'], []]);
   });
 
@@ -144,10 +144,10 @@ describe('a survey of the siblings', () => {
     const http = createFakeHttp({ [byName]: anAgentStatus() });
     const cluster = aFakeClusterApi();
     cluster.putPod('demo-0', 'pod-0', '');
-    const pending = await surveySiblings(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
+    const pending = await queryOtherPods(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
     assert.equal(pending[0]?.agent.kind, 'answers');
     cluster.fail('unreachable');
-    const unknown = await surveySiblings(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
+    const unknown = await queryOtherPods(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
     assert.deepEqual([unknown[0]?.pod.known, unknown[0]?.agent.kind], [false, 'answers']);
   });
 
@@ -155,7 +155,7 @@ describe('a survey of the siblings', () => {
     const http = createFakeHttp({ 'http://[fd00::10]:2382/status': anAgentStatus() });
     const cluster = aFakeClusterApi();
     cluster.putPod('demo-0', 'pod-0', 'fd00::10');
-    const [found] = await surveySiblings(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
+    const [found] = await queryOtherPods(depsOf(http, cluster), { ordinals: [0], ...EVERYTHING }, t.signal);
     assert.equal(found?.agent.kind, 'answers');
   });
 
@@ -165,14 +165,14 @@ describe('a survey of the siblings', () => {
       send: async () => ({ kind: 'unknown', why: 'no answer in time' }),
     };
     const query = { ordinals: [0], ...EVERYTHING };
-    const [found] = await surveySiblings(depsOf(late, withPods()), query, t.signal);
+    const [found] = await queryOtherPods(depsOf(late, withPods()), query, t.signal);
     assert.deepEqual(found?.agent, { kind: 'silent', late: true });
   });
 
   it('treats an agent as not responding if its response is not a status', async (t) => {
     for (const response of ['not JSON', {}, { ...anAgentStatus(), decision: null }]) {
       const http = createFakeHttp({ 'http://127.80.0.10:2382/status': response });
-      const [found] = await surveySiblings(
+      const [found] = await queryOtherPods(
         depsOf(http, withPods()),
         { ordinals: [0], ...EVERYTHING },
         t.signal,
@@ -187,7 +187,7 @@ describe('a survey of the siblings', () => {
         'http://127.80.0.10:2382/status': anAgentStatus(),
         'http://127.80.0.10:2382/reach?ordinal=1': response,
       });
-      const [found] = await surveySiblings(
+      const [found] = await queryOtherPods(
         depsOf(http, withPods()),
         { ordinals: [0], ...EVERYTHING },
         t.signal,

@@ -2,7 +2,7 @@
  * Access to the API server: reads and watches use quorate's own client, and requests to Pods use the API server proxy.
  */
 import type { ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../../src/adapters/kube/kube-config-credentials.ts';
 import type { ObjectReader } from '../../../src/adapters/kube/object-client-interface.ts';
@@ -57,7 +57,7 @@ export async function openClusterAccess(): Promise<ClusterAccess> {
   }
   const transport = createHttpTransport(found.credentials);
   return {
-    reader: createHttpObjectApi({ transport, fieldManager: 'quorate-e2e' }),
+    reader: createHttpObjectClient({ transport, fieldManager: 'quorate-e2e' }),
     askPod: (place, request, signal) => askPod(transport, place, request, signal),
     followLog: async ({ namespace, pod, container, previous = false }, signal) => {
       const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?container=${container}&${previous ? 'previous' : 'follow'}=true`;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
 import { formatManifest, parseManifest } from '../../../src/backup-catalog/manifest.ts';
 import { type SnapshotOrigin, storeSnapshot } from '../../../src/jobs/backup/store-snapshot.ts';
 import { type BackupKey, parseBackupKey } from '../../../src/jobs/backup-format/encryption.ts';
@@ -34,7 +34,7 @@ const aKey = (): BackupKey => {
 /** Stores a snapshot, and returns it with its store and directory. */
 async function stored(key: BackupKey | undefined, compression: 'none' | 'zstd' = 'zstd') {
   const folder = aStoreDirectory();
-  const store = createFolderStore(folder);
+  const store = createLocalDirectoryStore(folder);
   const snapshot = aSnapshot();
   const progress: number[] = [];
   const deps = { store, key, compression, onProgress: (bytes: number) => void progress.push(bytes) };
@@ -57,7 +57,7 @@ describe('a stored snapshot', () => {
 
   it('is not kept if the member sent only part of it', async () => {
     const folder = aStoreDirectory();
-    const store = createFolderStore(folder);
+    const store = createLocalDirectoryStore(folder);
     const deps = { store, key: undefined, compression: 'zstd' as const, onProgress: () => {} };
     const part = inChunks(aSnapshot().subarray(0, -5_000));
     await assert.rejects(storeSnapshot(deps, 'demo/1', part, ORIGIN, NEVER), { code: 'SNAPSHOT_DAMAGED' });
@@ -73,7 +73,7 @@ describe('a stored snapshot', () => {
   });
 
   it('is not kept if the store returns different data', async () => {
-    const store = createFolderStore(aStoreDirectory());
+    const store = createLocalDirectoryStore(aStoreDirectory());
     const faultyStore = { ...store, read: async () => inChunks(Buffer.from('other bytes')) };
     const deps = { store: faultyStore, key: undefined, compression: 'none' as const, onProgress: () => {} };
     const storing = storeSnapshot(deps, 'demo/1', inChunks(aSnapshot()), ORIGIN, NEVER);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { describe, it } from 'node:test';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
 import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { purposeOf } from '../../../src/backup-catalog/backup-revision-history.ts';
 import { aRunningArchive, stored } from '../support/running-archive.ts';
@@ -49,7 +49,7 @@ describe('the archive', () => {
 
   it('gives up its interim snapshots for a backup, and takes no more, if the store is full', async (t) => {
     const world = await aRunningArchive(t, (before) => {
-      const write: BackupStore['write'] = (name, bytes, signal) =>
+      const write: BackupStoreClient['write'] = (name, bytes, signal) =>
         name.endsWith('.db') &&
         [...before.memory.objects.keys()].filter((each) => each.endsWith('.db')).length >= 3
           ? Promise.reject(new StoreError('STORE_FULL', 'full'))

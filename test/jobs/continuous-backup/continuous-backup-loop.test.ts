@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
 import type { StoreErrorCode } from '../../../src/adapters/backup-store/store-error.ts';
 import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { lagMsOf } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
@@ -210,7 +210,7 @@ describe('the archive', () => {
     it(`counts nothing as stored after ${code}, retries, and stops on a permanent error`, async (t) => {
       const codes: StoreErrorCode[] = [code, 'STORE_FORBIDDEN'];
       const world = await aRunningArchive(t, (before) => {
-        const write: BackupStore['write'] = async (name, bytes, signal) => {
+        const write: BackupStoreClient['write'] = async (name, bytes, signal) => {
           if (!name.includes('/segments/')) {
             return before.memory.write(name, bytes, signal);
           }

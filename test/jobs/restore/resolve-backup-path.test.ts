@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
+import { createLocalDirectoryStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
 import { resolveBackupPath } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 
 const STEM = 'shop/demo/c1/snapshots/0000000000000000007-20260301T120000Z';
@@ -14,7 +14,7 @@ test('a backup is found by the path that its status shows, by a relative path, o
   mkdirSync(dirname(join(root, STEM)), { recursive: true });
   writeFileSync(join(root, `${STEM}.json`), '{}');
   const resolve = (name: string) =>
-    resolveBackupPath(createFolderStore(root), { kind: 'named', name }, t.signal);
+    resolveBackupPath(createLocalDirectoryStore(root), { kind: 'named', name }, t.signal);
 
   for (const path of [`${STEM}.db.zst`, join(root, `${STEM}.db.zst`)]) {
     assert.deepEqual(await resolve(path), { kind: 'named', name: `${STEM}.db.zst` });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
 import type { StoreErrorCode } from '../../../src/adapters/backup-store/store-error.ts';
 import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { rangesOf } from '../../../src/backup-catalog/restorable-ranges.ts';
@@ -136,7 +136,7 @@ describe('retention', () => {
     const world = new BackupWorld();
     await writeAndBackUp(world, 'nightly', 'nightly', 'nightly');
     const failWith = (code: StoreErrorCode): void => {
-      const remove: BackupStore['remove'] = (name, signal) =>
+      const remove: BackupStoreClient['remove'] = (name, signal) =>
         name.includes('3-2026')
           ? Promise.reject(new StoreError(code, 'no'))
           : world.memory.remove(name, signal);

@@ -5,8 +5,8 @@
 
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
-import type { History } from '../../../src/backup-catalog/backup-revision-history.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { RevisionHistory } from '../../../src/backup-catalog/backup-revision-history.ts';
 import { nextIndexOf, writeIndex } from '../../../src/backup-catalog/history-index.ts';
 import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../../src/backup-catalog/manifest.ts';
@@ -14,19 +14,19 @@ import { takeCatalogedBackup } from '../../../src/jobs/backup/take-backup.ts';
 import type { BackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import { parseBackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import type { ArchiveNotification } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
-import { archiveCluster } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import { runContinuousBackupLoop } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import {
   applyArchiveNotification,
   NO_ARCHIVE,
 } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { readChanges } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
 import type { RestoreSourcePlan } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
-import { planSource } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
+import { chooseSnapshotAndChanges } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 import { readSnapshot } from '../../../src/jobs/restore/download-snapshot.ts';
 import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';
 import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
 import type { ChangesPolicy, RetentionPolicy } from '../../../src/jobs/retention/select-objects-to-delete.ts';
-import type { RestoreSelection } from '../../../src/model/restore-progress-record.ts';
+import type { RecordedSelection } from '../../../src/model/restore-progress-record.ts';
 import type { BackupPick } from '../../../src/resources/restore/restore-job-config.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
@@ -56,7 +56,7 @@ export class BackupWorld {
   maxLagMs = 0;
   volumeBytesMin: number | undefined;
   readonly memory = aMemoryStore(() => this.nowMs);
-  store: BackupStore = this.memory;
+  store: BackupStoreClient = this.memory;
   readonly apis = modelApis(() => this.etcd);
   readonly notifications: ArchiveNotification[] = [];
   state = NO_ARCHIVE;
@@ -169,7 +169,7 @@ export class BackupWorld {
       clientUrls: async () => ['http://m0'],
     };
     this.state = NO_ARCHIVE;
-    const over = archiveCluster(deps, { ...this.#identity(), schedule: 'nightly' }, stop.signal, {
+    const over = runContinuousBackupLoop(deps, { ...this.#identity(), schedule: 'nightly' }, stop.signal, {
       clock,
       wallMs,
       random: () => 0.5,
@@ -200,12 +200,12 @@ export class BackupWorld {
     }
   }
 
-  async histories(): Promise<readonly History[]> {
+  async histories(): Promise<readonly RevisionHistory[]> {
     return (await readCatalog(this.store, FOLDER, NEVER)).histories;
   }
 
-  plan(pick: FolderPick = {}, key = this.key, pinned?: RestoreSelection): Promise<RestoreSourcePlan> {
-    return planSource(
+  plan(pick: FolderPick = {}, key = this.key, pinned?: RecordedSelection): Promise<RestoreSourcePlan> {
+    return chooseSnapshotAndChanges(
       { store: this.store, key, pinned },
       { kind: 'newest', folder: FOLDER, ...pick },
       this.wallMs(),

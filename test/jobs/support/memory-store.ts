@@ -1,8 +1,8 @@
-import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
 import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { allOf, inChunks } from '../byte-fixtures.ts';
 
-export type MemoryStore = BackupStore & {
+export type MemoryStore = BackupStoreClient & {
   readonly objects: Map<string, { bytes: Buffer; modifiedAtMs: number }>;
 };
 

@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import type { History } from '../../../src/backup-catalog/backup-revision-history.ts';
+import type { RevisionHistory } from '../../../src/backup-catalog/backup-revision-history.ts';
 import { rangesOf } from '../../../src/backup-catalog/restorable-ranges.ts';
 import { BackupWorld } from './backup-world.ts';
 
@@ -17,7 +17,7 @@ export async function aRunningArchive(
 /** Returns each history as `ID: FIRST-LAST …`, and the number of snapshots. */
 export async function stored(world: BackupWorld): Promise<readonly (string | number)[]> {
   const histories = await world.histories();
-  const ranges = (history: History) =>
+  const ranges = (history: RevisionHistory) =>
     rangesOf(history).map(({ first, last }) => `${first.revision}-${last.revision}`);
   return [
     ...histories.map((each) => `${each.id}: ${ranges(each).join(' ')}`).toSorted(),

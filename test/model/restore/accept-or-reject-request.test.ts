@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { admit } from '../../../src/model/restore/accept-or-reject-request.ts';
+import { acceptOrRejectRequest } from '../../../src/model/restore/accept-or-reject-request.ts';
 import { readStoredState } from '../../../src/model/restore/config-map-state.ts';
 import type { RestoreRequest } from '../../../src/model/restore/state-machine-types.ts';
 import { CLUSTER } from '../../support/member-view-fixture.ts';
 import { aRequest, RestoreRun, someMembers } from './restore-driver.ts';
 
 function verdictOn(run: RestoreRun, request: RestoreRequest): string {
-  const admission = admit(request, run.facts.stored.restores ?? { history: [], revisionFloor: 0 }, run.facts);
+  const admission = acceptOrRejectRequest(
+    request,
+    run.facts.stored.restores ?? { history: [], revisionFloor: 0 },
+    run.facts,
+  );
   return admission.kind === 'pending' ? admission.progress.reason : admission.kind;
 }
 

@@ -4,7 +4,7 @@ import { certificatesIn, isSignedBy, readCertificate } from '../../../src/adapte
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { SecretsError } from '../../../src/operator/objects/cluster-secrets.ts';
 import type { ClusterCa } from '../../../src/operator/tls/cluster-ca.ts';
-import { OperatorIdentities } from '../../../src/operator/tls/operator-client-certificates.ts';
+import { OperatorClientCertificates } from '../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 
 const START_MS = Date.parse('2026-05-01T12:00:00Z');
@@ -34,7 +34,7 @@ async function someCa(): Promise<ClusterCa> {
 function anOperator(t: TestContext) {
   const issued: string[] = [];
   let nowMs = START_MS;
-  const identities = new OperatorIdentities({
+  const identities = new OperatorClientCertificates({
     secrets: fakeRecords(),
     issuer: {
       ca: issueCa,

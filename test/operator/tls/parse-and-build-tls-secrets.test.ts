@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
-import { planLeaf } from '../../../src/adapters/pki/plan-certificate-renewal.ts';
+import { planCertificateRenewal } from '../../../src/adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { desiredLeavesOf } from '../../../src/cluster/desired-leaves.ts';
@@ -156,7 +156,7 @@ describe('the certificates of a cluster', () => {
     assert.ok(facts !== undefined);
     const stored = { facts, hasItsKey: true, isCurrent: true, hasTrust: true };
     const view = { nowMs: NOW_MS, stored, request, isRotated: true, periodMs: undefined };
-    assert.equal(planLeaf(view).kind, 'rest', 'it is not reissued');
+    assert.equal(planCertificateRenewal(view).kind, 'rest', 'it is not reissued');
   });
 
   it('can be issued with the longest possible names', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Writer } from '../../../src/playground/demo/continuous-write-client.ts';
+import { ContinuousWriteClient } from '../../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi, PutAnswer } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { id } from '../../support/member-view-fixture.ts';
@@ -16,7 +16,7 @@ function aWriter(
   endpoints: () => readonly string[],
   answer: (put: Put, index: number) => PutAnswer | Promise<PutAnswer>,
 ): {
-  readonly writer: Writer;
+  readonly writer: ContinuousWriteClient;
   readonly ledger: WriteLedger;
   readonly puts: readonly Put[];
   readonly gaps: readonly number[];
@@ -33,7 +33,7 @@ function aWriter(
     readPage: () => Promise.reject(new Error('unexpected read')),
   };
   const ledger = new WriteLedger(performance.now());
-  const writer = new Writer({
+  const writer = new ContinuousWriteClient({
     api,
     ledger,
     endpoints,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { entryOfEvent, entryOfLine } from '../../../src/playground/demo/event-display-lines.ts';
+import { formatAgentLine, formatEventLine } from '../../../src/playground/demo/event-display-lines.ts';
 import type { ClusterEventData } from '../../../src/playground/local/cluster-event.ts';
 import type { HttpClientResult } from '../../../src/runtime/http-client.ts';
 
@@ -62,13 +62,14 @@ test('describes every supervisor event in one line', () => {
     [{ kind: 'trouble', message: 'no space left' }, 'cluster', 'no space left'],
   ];
   for (const [event, who, text] of cases) {
-    const entry = entryOfEvent({ ...event, atMs: 5 }, 'demo');
+    const entry = formatEventLine({ ...event, atMs: 5 }, 'demo');
     assert.deepEqual([entry.atMs, entry.who, entry.text], [5, who, text]);
   }
 });
 
 test("shows an agent's decisions, membership calls and warnings, and no other log lines", () => {
-  const text = (line: Record<string, unknown>): string | undefined => entryOfLine('demo-2', line, 5)?.text;
+  const text = (line: Record<string, unknown>): string | undefined =>
+    formatAgentLine('demo-2', line, 5)?.text;
   assert.equal(
     text({ level: 30, decision: 'wait', reason: 'JoinTurn', msg: 'Others join first.' }),
     'Others join first.',

@@ -8,11 +8,11 @@ import { createEtcd3Clients } from '../../../src/adapters/etcd/etcd3-clients.ts'
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
 import { chooseMember, findLeader } from '../../../src/playground/demo/choose-member.ts';
-import { Writer } from '../../../src/playground/demo/continuous-write-client.ts';
+import { ContinuousWriteClient } from '../../../src/playground/demo/continuous-write-client.ts';
 import { createEtcd3KeyValueApi } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { compareHashes } from '../../../src/playground/demo/final-data-integrity-check.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
-import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
+import { verifyAcknowledgedWrites } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
 import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { type EtcdProcess, startEtcd } from '../../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
@@ -47,7 +47,7 @@ test('the writer fails over when its member dies, and the checks detect the writ
   const serving = [first.clientUrl];
   let byFirst = 0;
   const gaps: number[] = [];
-  const writer = new Writer({
+  const writer = new ContinuousWriteClient({
     api: {
       ...api,
       put: async (clientUrl, ...rest) => {
@@ -94,6 +94,6 @@ test('the writer fails over when its member dies, and the checks detect the writ
 
   writer.pause();
   await writer.idle();
-  const read = await readBack(api, [second.clientUrl], ledger.acknowledged, t.signal);
+  const read = await verifyAcknowledgedWrites(api, [second.clientUrl], ledger.acknowledged, t.signal);
   assert.deepEqual([read.kind, read.kind === 'read' && read.lost], ['read', byFirst]);
 });

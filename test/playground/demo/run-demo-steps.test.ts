@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { Step } from '../../../src/playground/demo/demo-steps.ts';
+import type { DemoStep } from '../../../src/playground/demo/demo-steps.ts';
 import { MembershipCallCount } from '../../../src/playground/demo/membership-call-count.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
 import {
@@ -17,8 +17,8 @@ import {
   votersListed,
 } from '../../support/demo-cluster-fixture.ts';
 
-const FORM: Step = { kind: 'form', text: 'form' };
-const NOTHING: Step = { kind: 'wait', seconds: 0, text: 'wait:0' };
+const FORM: DemoStep = { kind: 'form', text: 'form' };
+const NOTHING: DemoStep = { kind: 'wait', seconds: 0, text: 'wait:0' };
 
 type Fixture = {
   readonly deps: RunStepsDeps;
@@ -107,7 +107,7 @@ test('a hibernated cluster counts as healthy without members, and keeps its clus
       }
     },
   };
-  const sleep: Step = { kind: 'scale', replicas: 0, text: 'hibernate' };
+  const sleep: DemoStep = { kind: 'scale', replicas: 0, text: 'hibernate' };
   const [, slept] = await runDemoSteps([FORM, sleep], hibernating, t.signal);
   assert.deepEqual(
     [slept?.voters, slept?.clusterId, slept?.writerPaused, slept?.problem],

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
 import { startDemoBackup } from '../../../src/playground/commands/run-demo-command.ts';
 import { type DashboardState, renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
-import { parseSteps, type Step } from '../../../src/playground/demo/demo-steps.ts';
+import { type DemoStep, parseSteps } from '../../../src/playground/demo/demo-steps.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
 import { type DemoOptions, runDemo } from '../../../src/playground/demo/run-demo.ts';
 import {
@@ -29,7 +29,7 @@ async function etcdFor(t: TestContext): Promise<EtcdBinaries> {
   return found;
 }
 
-function steps(text: string): readonly Step[] {
+function steps(text: string): readonly DemoStep[] {
   const parsed = parseSteps(text);
   assert.ok(!('invalid' in parsed));
   return parsed;

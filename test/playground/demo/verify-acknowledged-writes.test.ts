@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KeyValueApi, PageAnswer } from '../../../src/playground/demo/etcd3-key-value-api.ts';
-import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
+import { verifyAcknowledgedWrites } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
 import { DEMO_KEYS, NumberRanges } from '../../../src/playground/demo/write-ledger.ts';
 
 function numbers(from: number, to: number): NumberRanges {
@@ -43,7 +43,7 @@ function upTo(last: number): number[] {
 
 test('finds every acknowledged write, page by page at one revision', async (t) => {
   const { api, asked: requests } = aStore(upTo(2_500));
-  assert.deepEqual(await readBack(api, ['a'], numbers(1, 2_500), t.signal), {
+  assert.deepEqual(await verifyAcknowledgedWrites(api, ['a'], numbers(1, 2_500), t.signal), {
     kind: 'read',
     lost: 0,
     revision: 77n,
@@ -56,12 +56,12 @@ test('finds every acknowledged write, page by page at one revision', async (t) =
 
 test('counts the missing writes, and does not offset them with unacknowledged writes', async (t) => {
   const { api } = aStore([1, 2, 4, 11, 12]);
-  const read = await readBack(api, ['a'], numbers(1, 5), t.signal);
+  const read = await verifyAcknowledgedWrites(api, ['a'], numbers(1, 5), t.signal);
   assert.equal(read.kind === 'read' && read.lost, 2);
 });
 
 test('an empty store has lost everything', async (t) => {
-  const read = await readBack(aStore([]).api, ['a'], numbers(1, 3), t.signal);
+  const read = await verifyAcknowledgedWrites(aStore([]).api, ['a'], numbers(1, 3), t.signal);
   assert.equal(read.kind === 'read' && read.lost, 3);
 });
 
@@ -69,7 +69,7 @@ test('tries the next member if a member does not respond', async (t) => {
   const { api, asked: requests } = aStore([1], (call) =>
     call === 1 ? { kind: 'unknown', why: 'no leader' } : undefined,
   );
-  const read = await readBack(api, ['a', 'b'], numbers(1, 1), t.signal);
+  const read = await verifyAcknowledgedWrites(api, ['a', 'b'], numbers(1, 1), t.signal);
   assert.equal(read.kind === 'read' && read.lost, 0);
   assert.deepEqual(
     requests.map((each) => each.clientUrl),
@@ -78,7 +78,7 @@ test('tries the next member if a member does not respond', async (t) => {
 });
 
 test('reports why nothing could be read', async (t) => {
-  assert.deepEqual(await readBack(aStore([]).api, [], numbers(1, 1), t.signal), {
+  assert.deepEqual(await verifyAcknowledgedWrites(aStore([]).api, [], numbers(1, 1), t.signal), {
     kind: 'unreadable',
     why: 'no member is serving',
   });

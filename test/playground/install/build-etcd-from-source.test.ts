@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { buildFromGo } from '../../../src/playground/install/build-etcd-from-source.ts';
+import { buildEtcdFromSource } from '../../../src/playground/install/build-etcd-from-source.ts';
 import {
   anInstallFixture,
   goCallsOf,
@@ -19,7 +19,7 @@ const run = promisify(execFile);
 const POLL_MS = 10;
 
 async function refusalOf(fixture: InstallFixture, t: TestContext): Promise<string> {
-  const answer = await buildFromGo('3.6.16', fixture.deps, t.signal);
+  const answer = await buildEtcdFromSource('3.6.16', fixture.deps, t.signal);
   assert.ok('refused' in answer);
   return answer.refused;
 }
@@ -27,7 +27,7 @@ async function refusalOf(fixture: InstallFixture, t: TestContext): Promise<strin
 test('builds the three binaries into the cache and leaves nothing else there', async (t) => {
   const fixture = await anInstallFixture(t);
   await writeFakeGo(fixture, `cat go.mod > '${join(fixture.directory, 'go.mod')}'`);
-  const answer = await buildFromGo('3.6.16', fixture.deps, t.signal);
+  const answer = await buildEtcdFromSource('3.6.16', fixture.deps, t.signal);
   assert.ok('etcd' in answer);
   assert.equal(answer.etcd, join(fixture.deps.cacheDirectory, '3.6.16', 'etcd'));
   assert.deepEqual(await readdir(fixture.deps.cacheDirectory), ['3.6.16']);
@@ -43,7 +43,7 @@ test('requires all three modules at exactly the requested version, and builds wi
   const fixture = await anInstallFixture(t);
   const copy = join(fixture.directory, 'go.mod');
   await writeFakeGo(fixture, `cat go.mod > '${copy}'`);
-  await buildFromGo('3.5.35', fixture.deps, t.signal);
+  await buildEtcdFromSource('3.5.35', fixture.deps, t.signal);
   const requirements = (await readFile(copy, 'utf8')).match(/go\.etcd\.io\S+ \S+/g);
   assert.deepEqual(requirements, [
     'go.etcd.io/etcd/server/v3 v3.5.35',
@@ -80,7 +80,9 @@ test('kills go and its children when it is aborted, and leaves nothing behind', 
   await run('mkfifo', [started]);
   await writeFakeGo(fixture, `sleep 600 & echo $! > '${started}'; wait`);
   const stop = new AbortController();
-  const building = assert.rejects(buildFromGo('3.6.16', fixture.deps, stop.signal), { message: 'enough' });
+  const building = assert.rejects(buildEtcdFromSource('3.6.16', fixture.deps, stop.signal), {
+    message: 'enough',
+  });
   const compilerPid = Number(await readFile(started, 'utf8'));
   stop.abort(new Error('enough'));
   await building;

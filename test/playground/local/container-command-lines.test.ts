@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import {
-  agentCommand,
-  etcdCommand,
-  type PodTemplate,
+  agentCommandLine,
+  etcdCommandLine,
+  type LocalPodTemplate,
 } from '../../../src/playground/local/container-command-lines.ts';
 import { LOW_MEMORY_ENVIRONMENT } from '../../../src/runtime/low-memory-settings.ts';
 
 const BLOCK = blockToTry(0, 0);
 
-const TEMPLATE: PodTemplate = {
+const TEMPLATE: LocalPodTemplate = {
   names: namesOf('demo', 'default', BLOCK),
   clusterUid: 'set-1',
   block: BLOCK,
@@ -28,7 +28,7 @@ const TEMPLATE: PodTemplate = {
 
 describe('the commands of a Pod', () => {
   it('pass all required variables to the agent', () => {
-    const { args, env } = agentCommand(TEMPLATE, 3, 'uid');
+    const { args, env } = agentCommandLine(TEMPLATE, 3, 'uid');
     assert.deepEqual(args.slice(-2), ['/quorate.cjs', 'agent']);
     assert.deepEqual(env, {
       PATH: '/bin',
@@ -62,7 +62,7 @@ describe('the commands of a Pod', () => {
   });
 
   it("pass only the path of the gate to etcd, and none of the user's ETCD_ variables", () => {
-    assert.deepEqual(etcdCommand(TEMPLATE, 3), {
+    assert.deepEqual(etcdCommandLine(TEMPLATE, 3), {
       file: '/bin/etcd',
       args: ['--config-file=/state/run/3/etcd.yaml'],
       cwd: '/proc',

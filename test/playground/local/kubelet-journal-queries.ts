@@ -1,7 +1,7 @@
-import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
+import type { LocalClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 import { hasLoggedMessage, type Journal } from '../../support/local-cluster-fixture.ts';
 
-type Started = Extract<ClusterEvent, { kind: 'container-started' }>;
+type Started = Extract<LocalClusterEvent, { kind: 'container-started' }>;
 
 export function starts(journal: Journal, container: string, ordinal = 0): readonly Started[] {
   return journal.events.filter(

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type Finding, runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
+import { type DoctorFinding, runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
 import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { aCondition, anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
 
 const PROGRAMS = { program: 'kubectl etcd', kubectl: 'kubectl' };
 const GIB = 1024 ** 3;
 
-function finding(about: string, parts: Parameters<typeof anExamination>[0]): Finding | undefined {
+function finding(about: string, parts: Parameters<typeof anExamination>[0]): DoctorFinding | undefined {
   return runDoctorChecks(anExamination(parts), PROGRAMS).find((each) => each.about === about);
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { explain } from '../../../src/plugin/diagnose/explain-cluster-problems.ts';
-import { explanationText } from '../../../src/plugin/output/format-problem-explanation.ts';
+import { formatProblemExplanation } from '../../../src/plugin/output/format-problem-explanation.ts';
 import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import {
@@ -15,7 +15,7 @@ import {
 const PROGRAMS = { program: 'kubectl etcd -n prod', kubectl: 'kubectl -n prod' };
 
 function firstLine(parts: Parameters<typeof anExamination>[0], member?: string): string {
-  const text = explanationText(explain(anExamination(parts), member, PROGRAMS), noPaint);
+  const text = formatProblemExplanation(explain(anExamination(parts), member, PROGRAMS), noPaint);
   return text.split('\n')[0] ?? '';
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
-import { connect } from '../../../src/plugin/connect-to-kubernetes.ts';
+import { connectToKubernetes } from '../../../src/plugin/connect-to-kubernetes.ts';
 import { followRestore } from '../../../src/plugin/operations/follow-progress.ts';
 import { serveHttp } from '../../support/http-origin.ts';
 import { kubeconfigOf } from '../../support/kubeconfig-fixture.ts';
@@ -16,7 +16,7 @@ async function follow(t: TestContext, phases: string[]): Promise<readonly [numbe
     const restore = { metadata: { name: 'one', uid: 'u', resourceVersion: '1' }, status: { phase } };
     response.end(JSON.stringify(phase === MISSING ? { kind: 'Status', reason: 'NotFound' } : restore));
   });
-  const access = await connect({ kubeconfig: await kubeconfigOf(t, origin) });
+  const access = await connectToKubernetes({ kubeconfig: await kubeconfigOf(t, origin) });
   t.after(() => access.close());
   const out = new PassThrough();
   return [await followRestore({ ...access, signal: t.signal }, 'one', out), String(out.read())];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { versionStep } from '../../../src/model/allowed-version-changes.ts';
+import { checkVersionChange } from '../../../src/model/allowed-version-changes.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
 import { planUpgrade } from '../../../src/plugin/operations/upgrade-plan.ts';
 
@@ -32,7 +32,7 @@ test('the operator allows every planned step', () => {
       const plan = planUpgrade(from, version('3.7.3'), false);
       assert.ok(plan.kind === 'steps');
       for (const { to } of plan.steps) {
-        assert.equal(versionStep(from, version(to)).kind, 'allowed', `3.${minor}.${patch}: ${to}`);
+        assert.equal(checkVersionChange(from, version(to)).kind, 'allowed', `3.${minor}.${patch}: ${to}`);
         from = version(to);
       }
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { summaryOf } from '../../../src/backup-catalog/summarize-stored-backups.ts';
-import { catalogText, storesOf } from '../../../src/plugin/output/format-backup-list.ts';
+import { summarizeStoredBackups } from '../../../src/backup-catalog/summarize-stored-backups.ts';
+import { formatBackupList, storesOf } from '../../../src/plugin/output/format-backup-list.ts';
 import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { BackupWorld } from '../../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../../jobs/support/model-etcd.ts';
@@ -20,7 +20,7 @@ test('lists the histories, ranges and gaps of a cluster, including changes that 
     location: 's3://b/',
     observedGeneration: 1,
     clusterUID: 'uid-2',
-    histories: summaryOf(await world.histories()),
+    histories: summarizeStoredBackups(await world.histories()),
   };
   const status = {
     catalog,
@@ -28,7 +28,7 @@ test('lists the histories, ranges and gaps of a cluster, including changes that 
   };
   const backup = readBackup({ metadata: { name: 'nightly', uid: 'u', resourceVersion: '1' }, status });
   assert.equal(
-    catalogText(storesOf([backup])),
+    formatBackupList(storesOf([backup])),
     `s3://b/ (listed at 2026-03-01T13:00:00Z by EtcdBackup nightly)
 
 History b2: path team/demo/, cluster UID uid-2 (this cluster), 1 snapshot

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
 import { explain } from '../../../src/plugin/diagnose/explain-cluster-problems.ts';
-import { explanationText } from '../../../src/plugin/output/format-problem-explanation.ts';
+import { formatProblemExplanation } from '../../../src/plugin/output/format-problem-explanation.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import {
   aCondition,
@@ -21,7 +21,8 @@ const CAUSE = 'The volume has no free space left';
 const ADVICE = 'Expand the volume of this member';
 
 const explanationOf = (parts: Parts, member?: string) => explain(anExamination(parts), member, PROGRAMS);
-const textOf = (parts: Parts, member?: string) => explanationText(explanationOf(parts, member), noPaint);
+const textOf = (parts: Parts, member?: string) =>
+  formatProblemExplanation(explanationOf(parts, member), noPaint);
 const countOf = (part: string, text: string) => text.split(part).length - 1;
 const anEntry = (subject: string, reason: string, secondsAgo: number, isWarning = true) =>
   aTimelineEntry(subject, reason, { by: 'agent', atMs: NOW_MS - secondsAgo * 1_000, isWarning });

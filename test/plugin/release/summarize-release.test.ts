@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import { explain } from '../../../src/plugin/diagnose/explain-cluster-problems.ts';
-import { explanationText } from '../../../src/plugin/output/format-problem-explanation.ts';
+import { formatProblemExplanation } from '../../../src/plugin/output/format-problem-explanation.ts';
 import { clusterReportOf } from '../../../src/plugin/output/status-output-data.ts';
-import { type ReleaseFacts, summarizeRelease } from '../../../src/plugin/release/summarize-release.ts';
+import { type ReleaseSummaryInput, summarizeRelease } from '../../../src/plugin/release/summarize-release.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 import type { AnyLiveObject } from '../../support/any-object.ts';
 import { anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
 
-type Pod = ReleaseFacts['pods'][number];
+type Pod = ReleaseSummaryInput['pods'][number];
 
 const STATUS = { ...anAgentStatus(), podUid: anInspectedPod(0).uid };
 const SET: AnyLiveObject = {
@@ -18,7 +18,7 @@ const SET: AnyLiveObject = {
   spec: { replicas: 1 },
 };
 
-function aRelease(pod: Partial<Pod> = {}, facts: Partial<ReleaseFacts> = {}) {
+function aRelease(pod: Partial<Pod> = {}, facts: Partial<ReleaseSummaryInput> = {}) {
   const pods = [{ ...anInspectedPod(0), answer: { status: STATUS }, ...pod }];
   const common = {
     name: 'demo',
@@ -33,7 +33,7 @@ function aRelease(pod: Partial<Pod> = {}, facts: Partial<ReleaseFacts> = {}) {
 function why(...args: Parameters<typeof aRelease>): string {
   const observation = { ...anExamination({}), ...aRelease(...args), replicas: 1, operators: [] };
   const programs = { program: 'kubectl etcd', kubectl: 'kubectl' };
-  return explanationText(explain(observation, undefined, programs), noPaint).split('\n\n')[0] ?? '';
+  return formatProblemExplanation(explain(observation, undefined, programs), noPaint).split('\n\n')[0] ?? '';
 }
 
 function reporting(reason: string, message: string, fields: Partial<AgentStatus> = {}): Partial<Pod> {

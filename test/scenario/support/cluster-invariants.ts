@@ -15,7 +15,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { ORDINAL_MAX } from '../../../src/model/member-names-and-urls.ts';
 import { WriteCheck } from '../../../src/playground/demo/write-ledger.ts';
-import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
+import type { LocalClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 import { CONTAINERS, pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Writer } from './acknowledged-writer.ts';
 import type { Scenario } from './cluster-fixture.ts';
@@ -127,7 +127,7 @@ function describe(hashes: readonly Hash[]): string {
 function assertNoStrayExits(scenario: Scenario, etcdExitsAllowed: number): void {
   const { journal, killed } = scenario;
   const deletedPods = new Set<string>();
-  const stray: ClusterEvent[] = [];
+  const stray: LocalClusterEvent[] = [];
   for (const event of journal.events) {
     if (event.kind === 'pod-deleting' || event.kind === 'pod-gone') {
       deletedPods.add(event.podUid);

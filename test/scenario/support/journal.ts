@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import type { AgentLine } from '../../../src/playground/local/agent-log.ts';
-import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
+import type { LocalClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 
 export type LoggedLine = { readonly ordinal: number; readonly atMs: number; readonly line: AgentLine };
 
@@ -10,7 +10,7 @@ export const WAIT_TIMEOUT_MS = 60_000;
 
 /** Records the events, log lines and statuses of one cluster, and lets a test wait for new ones. */
 export class Journal {
-  readonly events: ClusterEvent[] = [];
+  readonly events: LocalClusterEvent[] = [];
   readonly lines: LoggedLine[] = [];
   /** The latest status of each agent that responds. */
   readonly statuses = new Map<number, AgentStatus>();
@@ -25,7 +25,7 @@ export class Journal {
     this.#describe = describe;
   }
 
-  recordEvent(event: ClusterEvent): void {
+  recordEvent(event: LocalClusterEvent): void {
     this.events.push(event);
     this.#notifyWaiters();
   }

@@ -14,9 +14,9 @@ import {
 } from '../../../src/model/cluster-formation-record.ts';
 import { memberNameOf, peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import {
-  formatRestoreSource,
+  formatRestoredDataLocation,
   RESTORE_KEY,
-  type RestoreSource,
+  type RestoredDataLocation,
 } from '../../../src/model/restored-data-location.ts';
 import { etcdutlOf } from '../../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
@@ -40,7 +40,7 @@ export async function replaceData(
   t: TestContext,
   scenario: Scenario,
   snapshot: string,
-  overrides: Partial<RestoreSource> = {},
+  overrides: Partial<RestoredDataLocation> = {},
 ): Promise<Replaced> {
   const before = await recordOf(scenario);
   assert.ok(before.phase === 'Formed');
@@ -48,7 +48,9 @@ export async function replaceData(
   const generation = before.generation + 1;
   const next: FormationRecord = { phase: 'Unformed', clusterUid, generation, maxLearners, discarding: true };
   const source = await serveRestoredData(t, scenario, snapshot, next);
-  const entriesOf = (recorded: RestoreSource) => ({ [RESTORE_KEY]: formatRestoreSource(recorded) });
+  const entriesOf = (recorded: RestoredDataLocation) => ({
+    [RESTORE_KEY]: formatRestoredDataLocation(recorded),
+  });
   await writeFormation(scenario, formatFormationRecord(next), entriesOf({ ...source, ...overrides }));
   return { before, generation, entries: entriesOf(source) };
 }
@@ -65,7 +67,7 @@ async function serveRestoredData(
   scenario: Scenario,
   snapshot: string,
   record: FormationRecord,
-): Promise<RestoreSource> {
+): Promise<RestoredDataLocation> {
   const { names } = scenario.local().template;
   const dataDirectory = join(temporaryFolder(t), 'data');
   const options = {

@@ -80,7 +80,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
     edits: [
       [
         CHECK,
-        'const { replicas, blocked } = planShrink(release, current, size);',
+        'const { replicas, blocked } = planScaleDown(release, current, size);',
         "const [replicas, blocked] = [current, size < quorumOf(current) ? { message: '' } : undefined];",
       ],
       [CHECK, '(joinedSizeOf(release) ?? current) <= size', 'false'],

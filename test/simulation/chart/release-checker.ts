@@ -1,7 +1,7 @@
 /** Checks the invariants of a release while it runs. `run-release.ts` checks the state after the faults have stopped. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ChartConfig } from '../../../src/chart/config.ts';
-import type { Step } from '../../../src/chart/job-context.ts';
+import type { JobStep } from '../../../src/chart/job-context.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import { readChartAnnotation } from '../../../src/resources/chart-annotation.ts';
 import type { ObservedRecord } from '../../../src/resources/read/observed-cluster.ts';
@@ -81,7 +81,7 @@ export class ReleaseChecker {
   }
 
   /** Judges the verdict of a hook by the facts at the start of its last step, which are all that it can know. */
-  checkHook(config: ChartConfig, step: Step): Step {
+  checkHook(config: ChartConfig, step: JobStep): JobStep {
     const release = this.#release;
     const { store } = release;
     for (const name of [annotationOf(release)?.restore?.name, restoresOf(release)?.active?.name]) {

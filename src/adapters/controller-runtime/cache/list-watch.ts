@@ -3,7 +3,7 @@ import { failureText } from '../../kube/api-call-outcome.ts';
 import type { LiveObject } from '../../kube/kubernetes-models.ts';
 import type { ObjectReader, ObjectScope, WatchEnd } from '../../kube/object-client-interface.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
-import { type Change, keyOfObject, type ObjectStore } from './object-store.ts';
+import { type CacheChange, keyOfObject, type ObjectStore } from './object-store.ts';
 
 /** The intervals, timeouts and limits for lists and watches. */
 export type ReflectorTiming = {
@@ -46,7 +46,7 @@ type ListWatchOptions<T> = {
   readonly scope: ObjectScope;
   readonly store: ObjectStore<T>;
   readonly timing: ReflectorTiming;
-  readonly onChange: (change: Change<T>) => void;
+  readonly onChange: (change: CacheChange<T>) => void;
   readonly onNotification: (notification: ReflectorNotification) => void;
   /** Called whenever the API server sends something. */
   readonly onResponse: () => void;
@@ -197,7 +197,7 @@ class ListWatcher<T> {
     }
   }
 
-  #notify(changes: readonly Change<T>[]): number {
+  #notify(changes: readonly CacheChange<T>[]): number {
     for (const change of changes) {
       try {
         this.#options.onChange(change);

@@ -10,7 +10,7 @@ export type CachedObject<T> = {
 };
 
 /** A change to an object. An object that was deleted and re-created is reported as `removed` and then `added`. */
-export type Change<T> =
+export type CacheChange<T> =
   | { readonly kind: 'added'; readonly key: string; readonly now: CachedObject<T> }
   | {
       readonly kind: 'changed';
@@ -48,7 +48,7 @@ export class ObjectStore<T> {
   }
 
   /** Adds or updates the object. */
-  put(object: LiveObject): readonly Change<T>[] {
+  put(object: LiveObject): readonly CacheChange<T>[] {
     const key = keyOfObject(object);
     const { uid, resourceVersion } = object.metadata;
     const old = this.#objects.get(key);
@@ -69,19 +69,19 @@ export class ObjectStore<T> {
   }
 
   /** Removes the object with this UID. Another object with the same name is not removed. */
-  drop(object: LiveObject): readonly Change<T>[] {
+  drop(object: LiveObject): readonly CacheChange<T>[] {
     const key = keyOfObject(object);
     const old = this.#objects.get(key);
     return old?.uid === object.metadata.uid ? this.#remove(old) : [];
   }
 
   /** Removes every object whose key is not in `keys`. */
-  dropAllBut(keys: ReadonlySet<string>): readonly Change<T>[] {
+  dropAllBut(keys: ReadonlySet<string>): readonly CacheChange<T>[] {
     const gone = [...this.#objects.values()].filter(({ key }) => !keys.has(key));
     return gone.flatMap((old) => this.#remove(old));
   }
 
-  #remove(old: CachedObject<T>): readonly Change<T>[] {
+  #remove(old: CachedObject<T>): readonly CacheChange<T>[] {
     this.#objects.delete(old.key);
     return [{ kind: 'removed', key: old.key, old }];
   }

@@ -4,7 +4,7 @@ import type { LiveObject } from '../../kube/kubernetes-models.ts';
 import type { ObjectReader } from '../../kube/object-client-interface.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
 import { listAndWatch, type ReflectorNotification, type ReflectorTiming } from './list-watch.ts';
-import { type CachedObject, type Change, keyOf, ObjectStore } from './object-store.ts';
+import { type CacheChange, type CachedObject, keyOf, ObjectStore } from './object-store.ts';
 
 type ReflectorOptions<T> = {
   readonly reader: ObjectReader;
@@ -15,7 +15,7 @@ type ReflectorOptions<T> = {
   /** Reduces an object to the fields that are worth caching. */
   readonly transform: (object: LiveObject) => T;
   /** Called after the store has changed. The changes within a namespace are reported in order. */
-  readonly onChange: (change: Change<T>) => void;
+  readonly onChange: (change: CacheChange<T>) => void;
   readonly onNotification?: (notification: ReflectorNotification) => void;
   readonly clock: Clock;
   readonly random: () => number;

@@ -11,7 +11,7 @@ import { wait } from '../build-decisions.ts';
 import { isMarkedAsFormed, isSeedOf, markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 
 /** Returns the decision for own data with a blank WAL, or undefined if etcd may start. */
-export function decideBlankLog(
+export function decideWalWithoutCommits(
   view: MemberView,
   wal: Extract<Wal, { kind: 'present' }>,
 ): Decision | undefined {

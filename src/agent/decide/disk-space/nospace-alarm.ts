@@ -1,6 +1,6 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView, VoterStatus } from '../../../model/agent-observed-state.ts';
-import { type History, terminationOf } from '../../../model/agent-observed-state.ts';
+import { type DecisionHistory, terminationOf } from '../../../model/agent-observed-state.ts';
 import { LOG_SEGMENT_BYTES } from '../../../model/disk-space-budget.ts';
 import { causeOfExit } from '../../../model/etcd-termination.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
@@ -145,8 +145,11 @@ function waitAfterFailedDefrag(
     : undefined;
 }
 
-/** Returns the next value of `History.failedDefrag`. */
-export function failedDefragAfter({ etcd, history: { failedDefrag } }: MemberView): History['failedDefrag'] {
+/** Returns the next value of `DecisionHistory.failedDefrag`. */
+export function failedDefragAfter({
+  etcd,
+  history: { failedDefrag },
+}: MemberView): DecisionHistory['failedDefrag'] {
   if (failedDefrag === null || etcd.kind !== 'running') {
     return failedDefrag;
   }

@@ -25,11 +25,14 @@ import { defragBeforeReady } from '../startup/defrag-at-start.ts';
 import { recordRepair } from '../startup/handle-failed-etcd-starts.ts';
 import { isSeedOf, markerOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { FREE_BYTES_MIN, QUARANTINE_KEEP, TIMEOUTS_MS } from '../timeouts.ts';
-import { decideHousekeeping } from './leader-maintenance-tasks.ts';
+import { decideLeaderMaintenance } from './leader-maintenance-tasks.ts';
 import { describeLateHeartbeats, describeSlowDisk } from './move-slow-leader.ts';
 
 /** Returns the decision while etcd is running: seal the formation record, promote the learner, or serve. */
-export function decideRunning(view: MemberView, etcd: Extract<LocalEtcd, { kind: 'running' }>): Decision {
+export function decideWhileEtcdRuns(
+  view: MemberView,
+  etcd: Extract<LocalEtcd, { kind: 'running' }>,
+): Decision {
   const versioned = versionedRecordOf(view);
   if (versioned?.record.phase === 'Forming') {
     return decideSeal(view, etcd.status, versioned.record, versioned.resourceVersion);
@@ -210,7 +213,8 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
   if (first !== undefined) {
     return first;
   }
-  const housekeeping = status.leaderId === status.memberId ? decideHousekeeping(view, status) : undefined;
+  const housekeeping =
+    status.leaderId === status.memberId ? decideLeaderMaintenance(view, status) : undefined;
   return (
     housekeeping ??
     correction ??

@@ -18,7 +18,7 @@ import { describeSlowDisk } from './move-slow-leader.ts';
  * Returns the next maintenance action, or undefined if there is none. Only the leader's agent does this, one action at
  * a time.
  */
-export function decideHousekeeping(view: MemberView, status: EtcdStatus): Decision | undefined {
+export function decideLeaderMaintenance(view: MemberView, status: EtcdStatus): Decision | undefined {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
     return waitForOwnRead(view) ?? { ...finding.wait, stage: 'serving' };

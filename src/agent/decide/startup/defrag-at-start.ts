@@ -1,5 +1,9 @@
 import type { Decision, DecisionOf } from '../../../model/agent-decision.ts';
-import { type History, isLocalEtcdLeader, type MemberView } from '../../../model/agent-observed-state.ts';
+import {
+  type DecisionHistory,
+  isLocalEtcdLeader,
+  type MemberView,
+} from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { quorumOf } from '../../../model/member.ts';
 import { clientUrlOf } from '../../../model/member-names-and-urls.ts';
@@ -63,10 +67,13 @@ export function defragBeforeReady(view: MemberView, status: EtcdStatus): Decisio
 }
 
 /**
- * Returns the value of `History.startDefrag` after `decision`. The value is kept until etcd runs and needs no further
+ * Returns the value of `DecisionHistory.startDefrag` after `decision`. The value is kept until etcd runs and needs no further
  * defragmentation.
  */
-export function startDefragAfter({ etcd, history }: MemberView, decision: Decision): History['startDefrag'] {
+export function startDefragAfter(
+  { etcd, history }: MemberView,
+  decision: Decision,
+): DecisionHistory['startDefrag'] {
   if (etcd.kind === 'at-gate') {
     const fromBytes = decision.kind === 'resume' ? decision.defragFromBytes : undefined;
     return fromBytes === undefined ? null : { fromBytes, isRepeated: false };

@@ -7,7 +7,7 @@
  */
 
 import type { Decision } from '../../../model/agent-decision.ts';
-import { type History, type MemberView, terminationOf } from '../../../model/agent-observed-state.ts';
+import { type DecisionHistory, type MemberView, terminationOf } from '../../../model/agent-observed-state.ts';
 import { causeOfExit, type ExitCause, fatalErrorIn } from '../../../model/etcd-termination.ts';
 import { isAlive, type LocalEtcd } from '../../../model/local-etcd-state.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
@@ -88,8 +88,8 @@ export function isDamageUndecided({ etcd }: MemberView, { kind, reason }: Decisi
   );
 }
 
-/** Returns the value of `History.testStart` after `decision`. */
-export function testStartAfter(view: MemberView, decision: Decision): History['testStart'] {
+/** Returns the value of `DecisionHistory.testStart` after `decision`. */
+export function testStartAfter(view: MemberView, decision: Decision): DecisionHistory['testStart'] {
   const { etcd, history, self, nowMs } = view;
   if (etcd.kind !== 'at-gate') {
     // A test says nothing about a failure that occurs much later.

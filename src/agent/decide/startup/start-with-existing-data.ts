@@ -8,7 +8,7 @@ import { foreignPeerUrlOf, waitAsCopy } from '../data/detect-copied-volume.ts';
 import { databaseAheadOf, decideRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { commitLastRemoval, decideRemovedData } from '../data/removed-member-data.ts';
 import { decideOldLog, logCleanupOptions } from '../data/wal-with-v2-entries.ts';
-import { decideBlankLog } from '../data/wal-without-commits.ts';
+import { decideWalWithoutCommits } from '../data/wal-without-commits.ts';
 import { waitForRecovery } from '../restore/keep-etcd-stopped-for-recovery.ts';
 import { holdsRolledBackRestore, updateMarkerAfterRollback } from '../restore/restore-rollback.ts';
 import { commitRestoredData } from '../restore/switch-to-restored-data.ts';
@@ -147,7 +147,7 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     waitIfFreshCopyFailed(view, wal) ??
     decideRemovedData(view, wal) ??
     waitAsFormerMember(view, wal.memberId) ??
-    decideBlankLog(view, wal);
+    decideWalWithoutCommits(view, wal);
   if (unusable !== undefined) {
     return unusable;
   }

@@ -65,7 +65,7 @@ export function describeQueryError(error: string): string {
 }
 
 /**
- * Returns the value of `History.isFirstStart` after `decision`. A new member has no leader for a short time in a healthy
+ * Returns the value of `DecisionHistory.isFirstStart` after `decision`. A new member has no leader for a short time in a healthy
  * cluster, so that is not a loss of quorum.
  */
 export function isFirstStartAfter(view: MemberView, { kind }: Decision): boolean {

@@ -66,7 +66,7 @@ type Followed = FollowedPod & {
 };
 
 /** Polls the agents of every cluster that is passed to `follow`. */
-export class AgentWatch {
+export class AgentStatusPoller {
   readonly #deps: AgentWatchDeps;
   readonly #signal: AbortSignal;
   readonly #followed = new Map<string, Map<string, Followed>>();

@@ -1,7 +1,7 @@
 /** The last known state of each cluster's backup schedules, for the cluster status and for metrics. */
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
 
-export class KnownSchedules {
+export class BackupScheduleCache {
   readonly #byCluster = new Map<string, ReadonlyMap<string, ObservedSchedule>>();
   readonly #onChange: (cluster: string) => void;
 

@@ -1,7 +1,7 @@
 /** The views: in-memory caches of the API server's objects, reduced to the fields that the operator uses. */
 
 import type { ReflectorNotification } from '../../../adapters/controller-runtime/cache/list-watch.ts';
-import { type Change, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
+import { type CacheChange, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../../adapters/controller-runtime/cache/reflector.ts';
 import type { QueueNotification } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ClaimTemplate, LiveObject, StatefulSet } from '../../../adapters/kube/kubernetes-models.ts';
@@ -60,12 +60,12 @@ export type ControllerOptions = WatchOptions & {
   readonly onQueueNotification: (notification: QueueNotification) => void;
 };
 
-type ClusterViewsOptions = WatchOptions & {
+type ObjectCachesOptions = WatchOptions & {
   /** Called with the key of a cluster whenever one of the cluster's objects changes. */
   readonly onChange: (cluster: string) => void;
 };
 
-export type ClusterViews = {
+export type ObjectCaches = {
   /** Lists and watches until `signal` aborts. Never rejects. */
   run(signal: AbortSignal): Promise<void>;
   whenSynced(signal: AbortSignal): Promise<void>;
@@ -76,7 +76,7 @@ export type ClusterViews = {
 };
 
 /** Creates caches for all resource types. The caches are incomplete until `whenSynced` resolves. */
-export function createClusterViews(options: ClusterViewsOptions): ClusterViews {
+export function createObjectCaches(options: ObjectCachesOptions): ObjectCaches {
   const clusters = createReflector({
     ...options,
     type: ETCD_CLUSTER,
@@ -107,7 +107,7 @@ export function createClusterViews(options: ClusterViewsOptions): ClusterViews {
 /** Users put the cluster label on their own NetworkPolicies too, so also select by the managed-by label. */
 const OWN_POLICIES = `${CLUSTER_LABEL},app.kubernetes.io/managed-by=${MANAGED_BY}`;
 
-function followChildren(options: ClusterViewsOptions, type: ResourceType): Reflector<Child> {
+function followChildren(options: ObjectCachesOptions, type: ResourceType): Reflector<Child> {
   return createReflector<Child>({
     ...options,
     type,
@@ -127,7 +127,7 @@ function followChildren(options: ClusterViewsOptions, type: ResourceType): Refle
 }
 
 /** Returns the clusters that a change affects. There are two if a label edit moved the object to another cluster. */
-function clustersOf(change: Change<Child>): ReadonlySet<string> {
+function clustersOf(change: CacheChange<Child>): ReadonlySet<string> {
   const entries = [...('now' in change ? [change.now] : []), ...('old' in change ? [change.old] : [])];
   return new Set(entries.map(({ value }) => value.cluster));
 }

@@ -22,12 +22,12 @@ import { volumeCheckNameOf } from '../../../resources/volume-check.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
 import type { VersionMark } from '../../objects/skip-unchanged-applies.ts';
-import type { AgentWatch } from './agent-status-poller.ts';
-import type { KnownSchedules } from './backup-schedule-cache.ts';
+import type { AgentStatusPoller } from './agent-status-poller.ts';
+import type { BackupScheduleCache } from './backup-schedule-cache.ts';
 import type { CachedPart } from './kubernetes-object-caches.ts';
-import { type ClusterViews, splitKey } from './kubernetes-object-caches.ts';
+import { type ObjectCaches, splitKey } from './kubernetes-object-caches.ts';
 import type { Warnings } from './read-warning-events.ts';
-import type { OwnWrites } from './track-uncached-writes.ts';
+import type { UncachedWrites } from './track-uncached-writes.ts';
 
 /** An observed cluster, with the details that are needed to change its objects. */
 export type ClusterObservation = ObservedCluster & {
@@ -50,16 +50,16 @@ export type ClusterObservation = ObservedCluster & {
 };
 
 export type ObserveDeps = {
-  readonly views: Pick<ClusterViews, 'cluster' | 'child'>;
-  readonly agents: Pick<AgentWatch, 'reportOf'>;
+  readonly views: Pick<ObjectCaches, 'cluster' | 'child'>;
+  readonly agents: Pick<AgentStatusPoller, 'reportOf'>;
   readonly clock: Clock;
   readonly applied: {
     /** Returns whether the cached object `live` is older than the version that this operator last applied. */
     isAheadOf(cluster: string, object: ObjectKey, live: VersionMark | undefined): boolean;
   };
-  readonly own: OwnWrites;
+  readonly uncachedWrites: UncachedWrites;
   readonly warnings: Pick<Warnings, 'of'>;
-  readonly schedules?: Pick<KnownSchedules, 'of'>;
+  readonly schedules?: Pick<BackupScheduleCache, 'of'>;
   /** See `ObservedCluster`. */
   readonly advice?: string | undefined;
 };
@@ -71,7 +71,7 @@ const ORDINALS = ordinalsOf(ORDINAL_MAX + 1);
  * precedence over a cache that does not show them yet.
  */
 export function observeCluster(deps: ObserveDeps, key: string): ClusterObservation | undefined {
-  const { views, clock, own } = deps;
+  const { views, clock, uncachedWrites } = deps;
   const cluster = views.cluster(key);
   const [namespace = '', name] = splitKey(key);
   const uid = cluster?.metadata.uid;
@@ -101,9 +101,9 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     name,
     uid,
     nowMs,
-    ...withTakeover(own.latest(key, cluster), schedules),
+    ...withTakeover(uncachedWrites.latest(key, cluster), schedules),
     statefulSet: set && asApplied(deps, key, namespace, set.set),
-    pods: own.withRemovals(key, pods).map((pod) => ({
+    pods: uncachedWrites.withRemovals(key, pods).map((pod) => ({
       ...pod,
       problem: pod.problem ?? (pod.etcdRuns ? undefined : deps.warnings.of(key, pod.uid)),
       agent: agentReport(deps, key, pod.uid, nowMs),

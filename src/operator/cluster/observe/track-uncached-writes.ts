@@ -17,7 +17,7 @@ type Written = {
 };
 
 /** The last written status and the Pod deletions of each cluster, by cluster key. */
-export class OwnWrites {
+export class UncachedWrites {
   readonly #statuses = new Map<string, Written>();
   readonly #removedPods = new Map<string, Set<string>>();
 

@@ -13,7 +13,7 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 import type { AuthOutcome } from '../../auth/auth-reconciler.ts';
 import type { Expiry } from '../../tls/certificate-reconcile-types.ts';
 import { isFrozenForMigration, migrationSizeOf } from './plan-migration.ts';
-import { planSize } from './plan-replica-count.ts';
+import { planReplicaCount } from './plan-replica-count.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
 import type { TlsPlan } from './plan-tls.ts';
 import { isVersionRolling, planVersion, type VersionPlan, versionToReplace } from './plan-version.ts';
@@ -47,7 +47,7 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
   const isRevised = versionToReplace(observed, version) !== undefined;
   return {
     blocked,
-    size: planSize(observed, isVersionRolling(observed)),
+    size: planReplicaCount(observed, isVersionRolling(observed)),
     version,
     // A Pod that is created now could still get the old template.
     rollout: isRevised

@@ -13,7 +13,7 @@ import type { Reconciled } from './cluster-plan.ts';
 import { planMigration } from './plan-migration.ts';
 
 /** Returns the status of the migration. It is kept after completion until `spec.migration` is removed. */
-export function migrationStatusOf(
+export function describeMigration(
   observed: ObservedCluster,
   { awaited }: Pick<Reconciled, 'awaited'>,
 ): MigrationStatus | undefined {

@@ -26,7 +26,7 @@ type NewVolumesPlan =
 const REPORT_TIMEOUT_MS = 10_000;
 
 /** Returns the members that a new cluster can be formed without, because their volumes are known to be new. */
-export function planNewVolumes(observed: ObservedCluster): NewVolumesPlan {
+export function planFormingWithoutLateMembers(observed: ObservedCluster): NewVolumesPlan {
   const { record, cluster, nowMs } = observed;
   const sinceMs = waitingSinceMs(observed);
   const isNew =

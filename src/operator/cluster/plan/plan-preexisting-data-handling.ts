@@ -2,7 +2,7 @@
 
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../api/annotations.ts';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
-import { type Survey, surveyOf } from '../../../cluster/adoption/survey-volumes.ts';
+import { type Survey, surveyVolumes } from '../../../cluster/adoption/survey-volumes.ts';
 import { podReport } from '../../../cluster/members/describe-pod-state.ts';
 import type { AdoptionRecord } from '../../../model/adoption-record.ts';
 import type {
@@ -42,7 +42,7 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
       `The annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} are both set and conflict with each other. Remove one of them.`,
     );
   }
-  const survey = surveyOf(observed);
+  const survey = surveyVolumes(observed);
   const { resourceVersion } = record;
   if (discard !== undefined) {
     const problem = whyNotDiscard(survey, discard);

@@ -3,7 +3,7 @@ import { formationOf } from '../../../cluster/members/cluster-formation-state.ts
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { SizePlan } from '../../../cluster/scale-down.ts';
-import { blocked, planReturn, planShrink } from '../../../cluster/scale-down.ts';
+import { blocked, planReturn, planScaleDown } from '../../../cluster/scale-down.ts';
 import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isTooSmallToRoll } from './plan-rollout.ts';
@@ -22,7 +22,7 @@ import { isTooSmallToRoll } from './plan-rollout.ts';
  *
  * Size 0 is hibernation. It removes no member, so it is always safe.
  */
-export function planSize(observed: ObservedCluster, isVersionRolling: boolean): SizePlan {
+export function planReplicaCount(observed: ObservedCluster, isVersionRolling: boolean): SizePlan {
   const desired = desiredSizeOf(observed);
   const current = observed.statefulSet?.replicas ?? 0;
   if (desired > 0 && formationOf(observed) === 'Blocked') {
@@ -38,7 +38,7 @@ export function planSize(observed: ObservedCluster, isVersionRolling: boolean): 
   if (current === 0) {
     return planStart(observed, desired);
   }
-  const shrunk = desired < current ? planShrink(observed, current, desired) : { replicas: desired };
+  const shrunk = desired < current ? planScaleDown(observed, current, desired) : { replicas: desired };
   if (shrunk.blocked !== undefined && shrunk.replicas === current) {
     return shrunk;
   }

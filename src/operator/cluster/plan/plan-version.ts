@@ -8,7 +8,7 @@ import {
 import { membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { freshStatus, lastStatus } from '../../../cluster/members/member-health.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
-import { versionStep } from '../../../model/allowed-version-changes.ts';
+import { checkVersionChange } from '../../../model/allowed-version-changes.ts';
 import {
   DEFAULT_ETCD_VERSION,
   type EtcdVersion,
@@ -50,7 +50,7 @@ export function planVersion(observed: ObservedCluster): VersionPlan {
   const requested = parseEtcdVersion(observed.cluster.spec.version ?? DEFAULT_ETCD_VERSION);
   const current = usableTemplateVersion(template, from) ?? requested ?? PLACEHOLDER_VERSION;
   const desired = requested ?? current;
-  const step = from === undefined ? { kind: 'none' as const } : versionStep(from, desired);
+  const step = from === undefined ? { kind: 'none' as const } : checkVersionChange(from, desired);
   if (step.kind === 'blocked') {
     const blocked = { reason: 'StepNotSupported' as const, message: step.message };
     return { version: current, desiredVersion: desired, running, blocked };
@@ -93,7 +93,7 @@ function usableTemplateVersion(
   from: EtcdVersion | undefined,
 ): EtcdVersion | undefined {
   const isSupported =
-    template === undefined || from === undefined || versionStep(from, template).kind !== 'blocked';
+    template === undefined || from === undefined || checkVersionChange(from, template).kind !== 'blocked';
   return isSupported ? (template ?? from) : from;
 }
 

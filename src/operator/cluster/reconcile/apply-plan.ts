@@ -44,7 +44,7 @@ import type { UpgradeDecision, UpgradeTurns } from './upgrade-turns.ts';
 export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 'resolved' | 'upgrade'> & {
   readonly upgrades: UpgradeTurns;
   readonly settings: ResourceSettings;
-  readonly encryption: ReconcileCertificatesDeps;
+  readonly certificates: ReconcileCertificatesDeps;
   readonly auth: ReconcileAuthDeps;
   readonly connections: ConnectionReconciler;
 };
@@ -97,7 +97,7 @@ export async function applyClusterPlan(
 ): Promise<ClusterPlanOutcome> {
   const { name, namespace, uid, cluster } = observed;
   const { version } = plan.version;
-  const tls = await reconcileClusterCertificates(deps.encryption, observed, version, signal);
+  const tls = await reconcileClusterCertificates(deps.certificates, observed, version, signal);
   if (tls.resolved === undefined) {
     // Pods without certificates could not join the cluster, so nothing is created. Existing Pods keep running.
     const { problem } = tls.result;

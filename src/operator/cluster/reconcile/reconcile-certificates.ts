@@ -19,7 +19,7 @@ import type {
   ReconciledCertificates,
 } from '../../tls/certificate-reconcile-types.ts';
 import type { CertificateOutcome, CertificateReconciler } from '../../tls/certificate-reconciler.ts';
-import type { OperatorIdentities } from '../../tls/operator-client-certificates.ts';
+import type { OperatorClientCertificates } from '../../tls/operator-client-certificates.ts';
 import { CLIENT_RELOAD_MS, rotationText } from '../../tls/plan-ca-rotation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { TlsResult } from '../plan/cluster-plan.ts';
@@ -29,8 +29,8 @@ import { migrationOwnerUidOf } from './reconcile-migration.ts';
 import { nameTaken } from './run-reconcile-steps.ts';
 
 export type ReconcileCertificatesDeps = {
-  readonly certificates: CertificateReconciler;
-  readonly identities: OperatorIdentities;
+  readonly reconciler: CertificateReconciler;
+  readonly identities: OperatorClientCertificates;
   readonly clusterDomain: string;
   /** The names for the suggested command that grants the operator access to Secrets. */
   readonly secretsAccess: SecretsAccess | undefined;
@@ -98,11 +98,11 @@ async function reconcileSecrets(
   request: ClusterCertificateOptions,
   signal: AbortSignal,
 ): Promise<ClusterTlsOutcome> {
-  const reconciled = await deps.certificates.reconcile(request, signal);
+  const reconciled = await deps.reconciler.reconcile(request, signal);
   if (reconciled.kind !== 'kept') {
     const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
     // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
-    const expiries = deps.certificates.expiriesOf(observed.key);
+    const expiries = deps.reconciler.expiriesOf(observed.key);
     return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined, againAtMs: undefined };
   }
   await deps.identities.setAuthority(observed.key, reconciled);

@@ -39,7 +39,7 @@ import {
 
 export type ReconcileAuthDeps = {
   readonly reconciler: AuthReconciler;
-  readonly encryption: Pick<ReconcileCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
+  readonly certificates: Pick<ReconcileCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
 };
 
 export type ClusterAuthOutcome = {
@@ -82,7 +82,7 @@ export async function reconcileClusterAuth(
     auth: isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined,
     mayEnable: mayEnable(observed),
     metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
-    identity: () => deps.encryption.identities.asRoot(key),
+    identity: () => deps.certificates.identities.asRoot(key),
   };
   const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(request, signal);
   return { result: resultOf(deps, observed, outcome), changes, againAtMs };
@@ -99,7 +99,7 @@ function mayEnable(observed: ObservedCluster): boolean {
  * changes to it.
  */
 function membersToQuery(
-  { encryption: { clusterDomain } }: ReconcileAuthDeps,
+  { certificates: { clusterDomain } }: ReconcileAuthDeps,
   observed: ClusterObservation,
 ): readonly AuthMember[] {
   const leaderId = leaderIdOf(observed);
@@ -118,7 +118,7 @@ function clientUrlOf(host: string): string {
 }
 
 function resultOf(
-  { encryption: { secretsAccess } }: ReconcileAuthDeps,
+  { certificates: { secretsAccess } }: ReconcileAuthDeps,
   { namespace }: ClusterObservation,
   outcome: AuthOutcome,
 ): AuthResult | undefined {
@@ -135,14 +135,14 @@ function resultOf(
 
 type ReconcileConnectionsDeps = {
   readonly connections: ConnectionReconciler;
-  readonly encryption: Pick<ReconcileCertificatesDeps, 'clusterDomain' | 'secretsAccess'>;
+  readonly certificates: Pick<ReconcileCertificatesDeps, 'clusterDomain' | 'secretsAccess'>;
 };
 
 type EarlierOutcomes = { readonly tls: ClusterTlsOutcome; readonly auth: ClusterAuthOutcome };
 
 /** Reconciles the connection Secrets, after the certificates and the passwords that they contain. */
 export async function reconcileConnections(
-  { connections, encryption: { clusterDomain, secretsAccess } }: ReconcileConnectionsDeps,
+  { connections, certificates: { clusterDomain, secretsAccess } }: ReconcileConnectionsDeps,
   { observed, resolved, plan }: Pick<ReconcileContext, 'observed' | 'resolved' | 'plan'>,
   { tls, auth }: EarlierOutcomes,
   signal: AbortSignal,

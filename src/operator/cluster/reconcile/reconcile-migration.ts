@@ -29,13 +29,14 @@ import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { Announce } from '../plan/cluster-plan.ts';
-import { migrateCommandOf, migrationStatusOf } from '../plan/describe-migration.ts';
+import { describeMigration, migrateCommandOf } from '../plan/describe-migration.ts';
 import {
   isFrozenForMigration,
   migrationSizeOf,
   planMigration,
   podsToStopForLostData,
 } from '../plan/plan-migration.ts';
+import type { Step } from './run-reconcile-steps.ts';
 import {
   blockedBy,
   CONTINUE,
@@ -46,7 +47,6 @@ import {
   type ReconcileStep,
   type ReconcileStepResult,
   runForEach,
-  type Step,
   type StepContext,
   unlessChanged,
   waitFor,
@@ -238,7 +238,7 @@ export const leaveSourceBeforeDeletion: Step<StepContext & { readonly announce: 
   const { observed, announce } = context;
   const { metadata, status: written } = observed.cluster;
   // Without the formation record, this is the last status.
-  const status = migrationStatusOf(observed, {});
+  const status = describeMigration(observed, {});
   if (status === undefined || formationOf(observed) === 'Blocked' || hasEnded(observed, status)) {
     // The status must say so too, because the record is deleted before the finalizer is removed.
     return status === undefined || written?.migration?.state === status.state

@@ -10,6 +10,7 @@ import { readStatefulSet } from '../../../resources/read/parse-kubernetes-object
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { planVolumeGrowth } from '../plan/plan-storage-changes.ts';
 import { claimsToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
+import type { Step } from './run-reconcile-steps.ts';
 import {
   CONTINUE,
   deleteObject,
@@ -17,7 +18,6 @@ import {
   type ReconcileContext,
   type ReconcileStep,
   runForEach,
-  type Step,
   unlessChanged,
 } from './run-reconcile-steps.ts';
 

@@ -36,14 +36,14 @@ export function isStale({ observed, applied }: ReconcileContext): boolean {
 
 /** Deletes a Pod, and makes later reconciles see it as terminating even if the cache does not show that yet. */
 export async function deleteMemberPod(
-  { observed, writer, own }: Pick<ReconcileContext, 'observed' | 'writer' | 'own'>,
+  { observed, writer, uncachedWrites }: Pick<ReconcileContext, 'observed' | 'writer' | 'uncachedWrites'>,
   { name, uid }: ObservedPod,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
   // The UID precondition protects a newer Pod with the same name.
   const outcome = await writer.remove(POD, { namespace: observed.namespace, name }, { uid }, signal);
   if (outcome.kind === 'done') {
-    own.recordRemoval(observed.key, uid);
+    uncachedWrites.recordRemoval(observed.key, uid);
   }
   return unlessChanged(`the deletion of Pod ${name}`, outcome);
 }

@@ -20,7 +20,7 @@ import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { CronSpread } from '../../objects/cron-spread.ts';
 import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { OwnWrites } from '../observe/track-uncached-writes.ts';
+import type { UncachedWrites } from '../observe/track-uncached-writes.ts';
 import type { Announce, ClusterPlan } from '../plan/cluster-plan.ts';
 import type { UpgradeDecision } from './upgrade-turns.ts';
 
@@ -51,7 +51,7 @@ export type ReconcileContext = StepContext & {
   readonly plan: ClusterPlan;
   readonly resolved: ResolvedSpec;
   readonly applied: AppliedObjects;
-  readonly own: OwnWrites;
+  readonly uncachedWrites: UncachedWrites;
   readonly upgrade: UpgradeDecision;
   readonly defragSpread: Pick<CronSpread, 'lineOf'>;
 };

@@ -32,15 +32,14 @@ import {
   migrationOwnerUidOf,
   removeMigrationOwner,
 } from './reconcile-migration.ts';
+import type { NamedStep, Step } from './run-reconcile-steps.ts';
 import {
   CONTINUE,
   deleteObject,
   failed,
-  type NamedStep,
   type ReconcileStepResult,
   runForEach,
   runSteps,
-  type Step,
   type StepContext,
   type StepsOutcome,
   unlessChanged,

@@ -7,7 +7,7 @@ import { formationConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
 import { planAppliedIndexes } from '../plan/plan-applied-index-recording.ts';
-import { planNewVolumes } from '../plan/plan-forming-without-late-members.ts';
+import { planFormingWithoutLateMembers } from '../plan/plan-forming-without-late-members.ts';
 import { planOldData } from '../plan/plan-preexisting-data-handling.ts';
 import {
   CONTINUE,
@@ -23,7 +23,7 @@ import {
  * formation ConfigMap, and leaves the record itself unchanged.
  */
 export const confirmNewVolumes: ReconcileStep = async (context, signal) => {
-  const plan = planNewVolumes(context.observed);
+  const plan = planFormingWithoutLateMembers(context.observed);
   if (plan.kind === 'none') {
     return CONTINUE;
   }

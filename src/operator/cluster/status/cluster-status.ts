@@ -24,7 +24,7 @@ import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import type { ClusterPlan, Reconciled } from '../plan/cluster-plan.ts';
-import { migrationStatusOf } from '../plan/describe-migration.ts';
+import { describeMigration } from '../plan/describe-migration.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
 import { isVersionRolling, versionToReplace } from '../plan/plan-version.ts';
 import { planVolumeReplacement } from '../plan/plan-volume-replacement.ts';
@@ -54,7 +54,7 @@ export function clusterStatus(
   const generation = generationOf(observed);
   const { running, version } = plan.version;
   const message = messageOf(observed, plan, findings);
-  const migration = migrationStatusOf(observed, plan);
+  const migration = describeMigration(observed, plan);
   const lastBackupMs = lastBackupMsOf(observed);
   return {
     phase: clusterPhase(observed, plan, findings),

@@ -46,7 +46,7 @@ type MemberStats = {
 };
 
 /** Computes the values. The third argument is the status that was just derived from `observed` and `reconciled`. */
-export function computeClusterStats(
+export function computeMetricValues(
   observed: ObservedCluster,
   reconciled: Reconciled,
   { members: rows = [], readyReplicas = 0 }: Pick<EtcdClusterStatus, 'members' | 'readyReplicas'>,

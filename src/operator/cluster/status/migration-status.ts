@@ -9,7 +9,7 @@ import { silentIn, sourceIn } from '../../../model/migration/migration-facts.ts'
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import type { Reconciled } from '../plan/cluster-plan.ts';
-import { migrationStatusOf } from '../plan/describe-migration.ts';
+import { describeMigration } from '../plan/describe-migration.ts';
 import type { Finding } from './conditions/format-status-conditions.ts';
 
 /** Reasons that only the user can resolve, and that stop the migration. */
@@ -26,7 +26,7 @@ export function migrationFailureOf(
   plan: Pick<Reconciled, 'awaited'>,
 ): Problem<ConditionReason> | undefined {
   const { reason = '', message = '' } =
-    migrationOfCluster(observed) === undefined ? {} : (migrationStatusOf(observed, plan) ?? {});
+    migrationOfCluster(observed) === undefined ? {} : (describeMigration(observed, plan) ?? {});
   return FAILURES.includes(reason) ? { reason: reason as MigrationReason, message } : undefined;
 }
 
@@ -39,7 +39,7 @@ export function withMigration(
   plan: Reconciled,
   findings: readonly Finding[],
 ): readonly Finding[] {
-  const status = migrationOfCluster(observed) === undefined ? undefined : migrationStatusOf(observed, plan);
+  const status = migrationOfCluster(observed) === undefined ? undefined : describeMigration(observed, plan);
   if (status === undefined || formationOf(observed) === 'Blocked') {
     return findings;
   }

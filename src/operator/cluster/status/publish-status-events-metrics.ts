@@ -11,11 +11,11 @@ import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
 import type { Expiry } from '../../tls/certificate-reconcile-types.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { OwnWrites } from '../observe/track-uncached-writes.ts';
+import type { UncachedWrites } from '../observe/track-uncached-writes.ts';
 import type { Reconciled } from '../plan/cluster-plan.ts';
 import { clusterStatus } from './cluster-status.ts';
-import { type ClusterStats, computeClusterStats, isHibernatedOrDeleting } from './compute-metric-values.ts';
-import { findingsOf } from './conditions/evaluate-all-conditions.ts';
+import { type ClusterStats, computeMetricValues, isHibernatedOrDeleting } from './compute-metric-values.ts';
+import { evaluateAllConditions } from './conditions/evaluate-all-conditions.ts';
 import { type ClusterEvent, clusterEvents } from './events/cluster-events.ts';
 import { statusChange } from './throttle-status-writes.ts';
 
@@ -44,7 +44,7 @@ export type ClusterReportDeps = {
   readonly writer: Pick<ObjectWriter, 'applyStatus'>;
   readonly events: EventRecorder;
   readonly metrics: ClusterMetrics;
-  readonly own: OwnWrites;
+  readonly uncachedWrites: UncachedWrites;
   readonly clusterDomain: string;
 };
 
@@ -61,7 +61,7 @@ export async function reportClusterState(
   signal: AbortSignal,
 ): Promise<Reported> {
   const { key, name, namespace, uid } = observed;
-  const findings = findingsOf(observed, reconciled);
+  const findings = evaluateAllConditions(observed, reconciled);
   const status = clusterStatus(observed, reconciled, findings, {
     clusterDomain: deps.clusterDomain,
     selector: selectorTextOf(name),
@@ -70,11 +70,11 @@ export async function reportClusterState(
   const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
   const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
   deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
-  deps.metrics.setStats(namespace, name, computeClusterStats(observed, reconciled, status));
+  deps.metrics.setStats(namespace, name, computeMetricValues(observed, reconciled, status));
   deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
   deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
   const before = observed.cluster.status;
-  const change = statusChange(before, status, observed.nowMs, deps.own.statusWrittenMs(key));
+  const change = statusChange(before, status, observed.nowMs, deps.uncachedWrites.statusWrittenMs(key));
   if (change.kind !== 'write') {
     return { kind: 'reported', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
   }
@@ -89,7 +89,7 @@ export async function reportClusterState(
   if (outcome.kind !== 'done') {
     return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
   }
-  deps.own.recordStatus(key, outcome.value, change.status, observed.nowMs);
+  deps.uncachedWrites.recordStatus(key, outcome.value, change.status, observed.nowMs);
   recordEvents(deps, observed, clusterEvents(before, change.status));
   return { kind: 'reported', againAfterMs: undefined };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
-  type Change,
+  type CacheChange,
   keyOf,
   ObjectStore,
 } from '../../../../src/adapters/controller-runtime/cache/object-store.ts';
@@ -19,7 +19,7 @@ function live(name: string, resourceVersion: number, uid?: string): AnyLiveObjec
 const versionOf = (object: AnyLiveObject): string => object.metadata.resourceVersion;
 
 /** Summarizes a change, such as `changed ns/a 1→2`. */
-function summaryOf(change: Change<string>): string {
+function summaryOf(change: CacheChange<string>): string {
   switch (change.kind) {
     case 'added':
       return `added ${change.key} ${change.now.value}`;

@@ -4,12 +4,12 @@ import type {
   ReflectorNotification,
   ReflectorTiming,
 } from '../../../../src/adapters/controller-runtime/cache/list-watch.ts';
-import type { Change } from '../../../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { CacheChange } from '../../../../src/adapters/controller-runtime/cache/object-store.ts';
 import {
   createReflector,
   type Reflector,
 } from '../../../../src/adapters/controller-runtime/cache/reflector.ts';
-import { createHttpObjectApi } from '../../../../src/adapters/kube/http-object-client.ts';
+import { createHttpObjectClient } from '../../../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../../../src/adapters/kube/http-transport.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
 import type { AnyObject } from '../../../support/any-object.ts';
@@ -52,7 +52,7 @@ export type ReflectorFixtureOptions = {
   readonly timing?: Partial<ReflectorTiming>;
   readonly namespaces?: readonly string[];
   readonly labelSelector?: string;
-  readonly onChange?: (change: Change<string>) => void;
+  readonly onChange?: (change: CacheChange<string>) => void;
 };
 
 /** Starts the server and the reflector. Both stop when the test ends. */
@@ -66,7 +66,7 @@ export async function startReflector(
   const notifications: ReflectorNotification[] = [];
   let onReported: () => void = () => {};
   const reflector = createReflector<string>({
-    reader: createHttpObjectApi({ transport, fieldManager: 'quorate' }),
+    reader: createHttpObjectClient({ transport, fieldManager: 'quorate' }),
     type: { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' },
     namespaces: options.namespaces,
     labelSelector: options.labelSelector,
@@ -119,7 +119,7 @@ export async function startReflector(
   };
 }
 
-function textOf(change: Change<string>): string {
+function textOf(change: CacheChange<string>): string {
   switch (change.kind) {
     case 'added':
       return `added ${change.key} ${change.now.value}`;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { needsCleanLogMark, needsLogScan } from '../../../../src/agent/decide/data/wal-with-v2-entries.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import type { LogTail } from '../../../../src/model/wal-v2-entry-scan-result.ts';
 import {
@@ -131,7 +131,7 @@ describe('the log is scanned again while etcd runs', () => {
 describe('the observation at the gate with a log that is too old', () => {
   it('waits to learn which versions the other members run', () => {
     const planned = (minor: number, log: LogTail): readonly boolean[] => {
-      const { brief, contacts } = planObservation(anOldLog(minor, { log }), false);
+      const { brief, contacts } = planNextQueries(anOldLog(minor, { log }), false);
       return [brief, contacts];
     };
     assert.deepEqual(planned(7, OLD_LOG), [false, true]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import fc from '../../../support/fast-check.ts';
 import { describeCases } from '../decision-case.ts';
 import { aViewWithFreeSpace, FREE_SPACE_CASES } from './low-disk-space-protection-cases.ts';
@@ -10,9 +10,9 @@ describeCases('the agent on a volume that fills up', FREE_SPACE_CASES);
 
 describe('the alarm for low disk space', () => {
   it('queries the other agents only while the local volume is low on space', () => {
-    assert.equal(planObservation(aViewWithFreeSpace(10_000_000, ['silent', 'silent']), false).siblings, true);
+    assert.equal(planNextQueries(aViewWithFreeSpace(10_000_000, ['silent', 'silent']), false).siblings, true);
     assert.equal(
-      planObservation(aViewWithFreeSpace(1_000_000_000, ['silent', 'silent']), false).siblings,
+      planNextQueries(aViewWithFreeSpace(1_000_000_000, ['silent', 'silent']), false).siblings,
       false,
     );
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import { recordSuccess, updateHistory } from '../../../../src/agent/decide/update-decision-history.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import { aMember, aQuorum, memberId, running } from '../../../support/member-view-fixture.ts';
@@ -35,8 +35,8 @@ describe('the remedy for NOSPACE', () => {
 
   it('queries the database size of every voter, but only during the alarm', () => {
     const raised = running({ leaderId: memberId(1), errors: ['alarm:NOSPACE'] });
-    assert.equal(planObservation(aLeadingView({ etcd: raised }), false).voterStatuses, true);
-    assert.equal(planObservation(aLeadingView(), false).voterStatuses, false);
+    assert.equal(planNextQueries(aLeadingView({ etcd: raised }), false).voterStatuses, true);
+    assert.equal(planNextQueries(aLeadingView(), false).voterStatuses, false);
   });
 
   it('tells the user what to do if defragmentation cannot help', () => {

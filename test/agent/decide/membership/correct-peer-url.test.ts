@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { decideLeave } from '../../../../src/agent/decide/leave/decide-prestop-action.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import { peerUrlOf } from '../../../../src/model/member-names-and-urls.ts';
 import { aLeaveView, ledBy } from '../../../support/leave-view-fixture.ts';
 import {
@@ -39,10 +39,10 @@ describe('a correction', () => {
   });
 
   it('adds only the DNS lookup to the usual queries of a voter', () => {
-    const settled = planObservation(aMislistedVoter({}), false);
+    const settled = planNextQueries(aMislistedVoter({}), false);
     assert.equal(settled.ownName, false);
-    assert.deepEqual(planObservation(aMislistedVoter(), false), { ...settled, ownName: true });
-    assert.equal(planObservation(aMislistedVoter(), true).ownName, true);
+    assert.deepEqual(planNextQueries(aMislistedVoter(), false), { ...settled, ownName: true });
+    assert.equal(planNextQueries(aMislistedVoter(), true).ownName, true);
   });
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import { memberId } from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aViewWithHeartbeats, LATE_HEARTBEATS_CASES } from './move-leader-on-late-heartbeats-cases.ts';
@@ -15,6 +15,6 @@ it('the voter with the fastest disk becomes the leader', () => {
 });
 
 it('the other agents are queried only if the local heartbeats are late', () => {
-  assert.equal(planObservation(aViewWithHeartbeats(20), false).siblings, true);
-  assert.equal(planObservation(aViewWithHeartbeats(19), false).siblings, false);
+  assert.equal(planNextQueries(aViewWithHeartbeats(20), false).siblings, true);
+  assert.equal(planNextQueries(aViewWithHeartbeats(19), false).siblings, false);
 });

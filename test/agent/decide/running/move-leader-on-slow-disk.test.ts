@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import { memberId } from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aViewWithDisks, SLOW_DISK_CASES } from './move-leader-on-slow-disk-cases.ts';
@@ -15,6 +15,6 @@ it('the voter with the fastest disk becomes the leader', () => {
 });
 
 it('the other agents are queried for their disk latency only if the local disk is slow', () => {
-  assert.equal(planObservation(aViewWithDisks(undefined, [140, 160], undefined), false).siblings, true);
-  assert.equal(planObservation(aViewWithDisks(undefined, [99, 160], undefined), false).siblings, false);
+  assert.equal(planNextQueries(aViewWithDisks(undefined, [140, 160], undefined), false).siblings, true);
+  assert.equal(planNextQueries(aViewWithDisks(undefined, [99, 160], undefined), false).siblings, false);
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import { unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import type { Volume } from '../../../../src/model/member-volume-state.ts';
@@ -168,7 +168,7 @@ describe('adopted data', () => {
   it('makes the agent query the record until the marker names this cluster', () => {
     const record = unknown('the API was not asked');
     const isAsked = (clusterUid: string, fields: Partial<MemberView> = {}): boolean =>
-      planObservation(adopted(dataVolume({ clusterUid }), { etcd: running(), record, ...fields }), false).api;
+      planNextQueries(adopted(dataVolume({ clusterUid }), { etcd: running(), record, ...fields }), false).api;
     assert.equal(isAsked(OLD_UID), true);
     assert.equal(isAsked(UID), false);
     assert.equal(isAsked(OLD_UID, { self: aSelf() }), false, 'the cluster UID is unknown');
@@ -178,8 +178,8 @@ describe('adopted data', () => {
   });
 
   it('gets full queries at the gate until the marker names this cluster', () => {
-    assert.equal(planObservation(adopted(OF_OLD), false).brief, false);
-    assert.equal(planObservation(adopted(dataVolume()), false).brief, true);
+    assert.equal(planNextQueries(adopted(OF_OLD), false).brief, false);
+    assert.equal(planNextQueries(adopted(dataVolume()), false).brief, true);
   });
 });
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { emptyHistory, updateHistory } from '../../../../src/agent/decide/update-decision-history.ts';
 import type { Decision } from '../../../../src/model/agent-decision.ts';
-import type { History, MemberView } from '../../../../src/model/agent-observed-state.ts';
+import type { DecisionHistory, MemberView } from '../../../../src/model/agent-observed-state.ts';
 import {
   aMember,
   anIntent,
@@ -29,7 +29,7 @@ function decisionAfter(...views: readonly MemberView[]): Decision | undefined {
 }
 
 /** Returns an agent's decision and resulting history for each of these views. */
-function turnsOn(views: readonly MemberView[]): readonly { decision: Decision; history: History }[] {
+function turnsOn(views: readonly MemberView[]): readonly { decision: Decision; history: DecisionHistory }[] {
   let history = emptyHistory(NOW_MS);
   return views.map((view) => {
     const decision = decide({ ...view, history });

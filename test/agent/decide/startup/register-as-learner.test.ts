@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
-import type { History } from '../../../../src/model/agent-observed-state.ts';
+import type { DecisionHistory } from '../../../../src/model/agent-observed-state.ts';
 import { peerUrlOf } from '../../../../src/model/member-names-and-urls.ts';
 import {
   aHistory,
@@ -113,7 +113,7 @@ describe('a registration', () => {
   });
 });
 
-function registeringFor(askedMs: number): History {
+function registeringFor(askedMs: number): DecisionHistory {
   return aHistory('joining', askedMs, { registeringSinceMs: NOW_MS - askedMs });
 }
 

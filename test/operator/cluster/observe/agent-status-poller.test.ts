@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
 import type { AgentStatus } from '../../../../src/model/agent-status.ts';
 import {
-  AgentWatch,
+  AgentStatusPoller,
   type FollowedPod,
 } from '../../../../src/operator/cluster/observe/agent-status-poller.ts';
 import { createHttpClient } from '../../../../src/runtime/http-client.ts';
@@ -22,7 +22,7 @@ const PORT = 2382;
 const CLUSTER = 'ns/demo';
 
 type Followed = {
-  readonly watch: AgentWatch;
+  readonly watch: AgentStatusPoller;
   readonly addresses: LoopbackAddresses;
   readonly voices: FakeAgentServers;
   readonly clock: ManualClock;
@@ -59,7 +59,7 @@ async function follow(t: TestContext): Promise<Followed> {
     random: () => 0.5,
     onChange,
   };
-  const watch = new AgentWatch(deps, stop.signal);
+  const watch = new AgentStatusPoller(deps, stop.signal);
   t.after(async () => {
     stop.abort();
     await http.close();

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { KnownSchedules } from '../../../../src/operator/cluster/observe/backup-schedule-cache.ts';
+import { BackupScheduleCache } from '../../../../src/operator/cluster/observe/backup-schedule-cache.ts';
 
 it('stores the schedules of a cluster, and reports each change once', () => {
   const notified: string[] = [];
-  const known = new KnownSchedules((cluster) => void notified.push(cluster));
+  const known = new BackupScheduleCache((cluster) => void notified.push(cluster));
   const nightly = { name: 'nightly', lastSuccessMs: 1, lastVerifiedMs: undefined, late: undefined };
   known.record('shop/demo', nightly);
   known.record('shop/demo', { ...nightly });

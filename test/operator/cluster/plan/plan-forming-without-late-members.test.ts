@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planNewVolumes } from '../../../../src/operator/cluster/plan/plan-forming-without-late-members.ts';
+import { planFormingWithoutLateMembers } from '../../../../src/operator/cluster/plan/plan-forming-without-late-members.ts';
 import { unformed } from '../../../support/member-view-fixture.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
@@ -30,22 +30,33 @@ function claimedAs(cluster: AnObservedCluster, fields: Partial<{ isNew: boolean;
 
 describe('a new cluster that is waiting for a member', () => {
   it('is formed without the member if its volume was created for this cluster', () => {
-    const plan = planNewVolumes(waiting().observed);
+    const plan = planFormingWithoutLateMembers(waiting().observed);
     assert.ok(plan.kind === 'confirm');
     assert.deepEqual([plan.names, plan.resourceVersion], [['demo-2'], '7']);
-    assert.equal(planNewVolumes(waiting().withoutPod(2).observed).kind, 'confirm');
+    assert.equal(planFormingWithoutLateMembers(waiting().withoutPod(2).observed).kind, 'confirm');
   });
 
   it('waits for a short time first, because most members report soon', () => {
-    assert.deepEqual(planNewVolumes(waiting(4_000).observed), { kind: 'early', afterMs: 6_000 });
+    assert.deepEqual(planFormingWithoutLateMembers(waiting(4_000).observed), {
+      kind: 'early',
+      afterMs: 6_000,
+    });
   });
 
   it('keeps waiting if the volume may hold earlier data', () => {
-    assert.equal(planNewVolumes(claimedAs(waiting(), { isNew: false })).kind, 'none');
-    assert.equal(planNewVolumes(claimedAs(waiting(), { createdAtMs: NOW_MS - 61_000 })).kind, 'none');
-    assert.equal(planNewVolumes(waiting().withClaims(0, 1).observed).kind, 'none', 'no PVC is known');
+    assert.equal(planFormingWithoutLateMembers(claimedAs(waiting(), { isNew: false })).kind, 'none');
     assert.equal(
-      planNewVolumes(waiting().withAgentStatus(2, { hasData: true, isEmpty: false }).observed).kind,
+      planFormingWithoutLateMembers(claimedAs(waiting(), { createdAtMs: NOW_MS - 61_000 })).kind,
+      'none',
+    );
+    assert.equal(
+      planFormingWithoutLateMembers(waiting().withClaims(0, 1).observed).kind,
+      'none',
+      'no PVC is known',
+    );
+    assert.equal(
+      planFormingWithoutLateMembers(waiting().withAgentStatus(2, { hasData: true, isEmpty: false }).observed)
+        .kind,
       'none',
     );
   });
@@ -54,17 +65,20 @@ describe('a new cluster that is waiting for a member', () => {
     const ephemeral = waiting()
       .withClaims()
       .withSpec({ storage: { medium: 'Ephemeral' } });
-    assert.equal(planNewVolumes(ephemeral.observed).kind, 'confirm');
+    assert.equal(planFormingWithoutLateMembers(ephemeral.observed).kind, 'confirm');
   });
 
   it('is left alone if it was formed before, even if its record was reset manually', () => {
-    assert.equal(planNewVolumes(waiting().withStatusFields({ clusterID: 'c1' }).observed).kind, 'none');
+    assert.equal(
+      planFormingWithoutLateMembers(waiting().withStatusFields({ clusterID: 'c1' }).observed).kind,
+      'none',
+    );
   });
 
   it('records each member once, and keeps the names that a user added', () => {
     const record = { kind: 'present', record: unformed(), resourceVersion: '8' } as const;
     const planWith = (...formWithout: readonly string[]) =>
-      planNewVolumes(waiting().withRecord({ ...record, formWithout }).observed);
+      planFormingWithoutLateMembers(waiting().withRecord({ ...record, formWithout }).observed);
     assert.equal(planWith('demo-2').kind, 'none');
     const plan = planWith('demo-1');
     assert.deepEqual(plan.kind === 'confirm' && plan.names, ['demo-1', 'demo-2']);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isHealthyVoter } from '../../../../src/cluster/members/member-health.ts';
-import { planSize } from '../../../../src/operator/cluster/plan/plan-replica-count.ts';
+import { planReplicaCount } from '../../../../src/operator/cluster/plan/plan-replica-count.ts';
 import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
@@ -22,7 +22,7 @@ describe('the replica count', () => {
   it('never drops below a healthy majority of the members that could still vote', () => {
     fc.assert(
       fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
-        const { replicas } = planSize(observed, isVersionRolling);
+        const { replicas } = planReplicaCount(observed, isVersionRolling);
         const before = observed.statefulSet?.replicas ?? 0;
         if (replicas === 0 || replicas >= before) {
           return;
@@ -43,7 +43,7 @@ describe('the replica count', () => {
   it('is the desired size, the current size, the previous size or an intermediate step', () => {
     fc.assert(
       fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
-        const { replicas, blocked } = planSize(observed, isVersionRolling);
+        const { replicas, blocked } = planReplicaCount(observed, isVersionRolling);
         const { size } = observed.cluster.spec;
         assert.ok(replicas === size || blocked !== undefined);
         const known = [size, observed.statefulSet?.replicas, observed.claims.length];

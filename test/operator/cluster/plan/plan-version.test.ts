@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { versionStep } from '../../../../src/model/allowed-version-changes.ts';
+import { checkVersionChange } from '../../../../src/model/allowed-version-changes.ts';
 import { formatEtcdVersion } from '../../../../src/model/etcd-version.ts';
 import { isVersionRolling, planVersion } from '../../../../src/operator/cluster/plan/plan-version.ts';
 import fc from '../../../support/fast-check.ts';
@@ -227,7 +227,7 @@ describe('the version of the template', () => {
         const template = observed.statefulSet?.templateVersion;
         const isChange = template !== undefined && formatEtcdVersion(template) !== formatEtcdVersion(next);
         if (isChange && running !== undefined) {
-          assert.notEqual(versionStep(running, next).kind, 'blocked');
+          assert.notEqual(checkVersionChange(running, next).kind, 'blocked');
         }
       }),
     );

@@ -1,5 +1,5 @@
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
+import { evaluateAllConditions } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { unformed } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
@@ -91,7 +91,7 @@ export class TemplateEditSimulation {
     this.#join();
     const seen = this.#observe();
     const { plan, observed } = seen;
-    const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);
+    const status = clusterStatus(observed, plan, evaluateAllConditions(observed, plan), SETTINGS);
     this.#last = seen.after(status);
     this.#restarting = undefined;
     if (plan.rollout.kind === 'replace') {

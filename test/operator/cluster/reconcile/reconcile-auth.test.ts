@@ -12,9 +12,9 @@ import {
   reconcileClusterAuth,
 } from '../../../../src/operator/cluster/reconcile/reconcile-client-access.ts';
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
+import { evaluateAllConditions } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { authEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
-import { OperatorIdentities } from '../../../../src/operator/tls/operator-client-certificates.ts';
+import { OperatorClientCertificates } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { fakeAuthApi } from '../../../support/fake-auth-api.ts';
 import {
@@ -49,7 +49,7 @@ async function anOperator(t: TestContext) {
   let shown = '';
   const nowMs = (): number => Date.now();
   const issuer = { ca: issueCa, leaf: issueLeaf };
-  const identities = new OperatorIdentities({ secrets: records, issuer, nowMs });
+  const identities = new OperatorClientCertificates({ secrets: records, issuer, nowMs });
   t.after(() => identities.forget(KEY));
   const current = await issueCa('etcd-ca-test', nowMs(), 86_400_000);
   const nothing = { next: undefined, previous: undefined, provided: undefined };
@@ -66,7 +66,7 @@ async function anOperator(t: TestContext) {
   });
   const deps: ReconcileAuthDeps = {
     reconciler: authReconciler,
-    encryption: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
+    certificates: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
   };
   const reconcile = async ({
     observed,
@@ -89,7 +89,7 @@ async function anOperator(t: TestContext) {
     const { result, changes, againAtMs } = await reconcileClusterAuth(deps, observation, VERSION, t.signal);
     events.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));
     const plan = { ...anObservedCluster(3).plan, ...(result === undefined ? {} : { auth: result }) };
-    const status = clusterStatus(observed, plan, findingsOf(observed, plan), SETTINGS);
+    const status = clusterStatus(observed, plan, evaluateAllConditions(observed, plan), SETTINGS);
     const condition = status.conditions?.find(({ type }) => type === 'AuthReady');
     return { status, ready: `${condition?.status} ${condition?.reason}`, again: againAtMs !== undefined };
   };

@@ -8,9 +8,9 @@ import {
   reconcileClusterCertificates,
   renewCertificates,
 } from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
-import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
+import { evaluateAllConditions } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
-import { OperatorIdentities } from '../../../../src/operator/tls/operator-client-certificates.ts';
+import { OperatorClientCertificates } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { version } from '../../../support/observed-objects-fixture.ts';
@@ -31,7 +31,7 @@ async function anOperator(t: TestContext) {
   const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
   const deps = {
     certificates: new CertificateReconciler({ ...common, writer, random: seededRandom }),
-    identities: new OperatorIdentities(common),
+    identities: new OperatorClientCertificates(common),
     clusterDomain: 'cluster.local',
     secretsAccess: undefined,
   };
@@ -54,7 +54,7 @@ async function anOperator(t: TestContext) {
       nowMs += days * DAY_MS;
       const { observed, plan } = start.later(nowMs - start.observed.nowMs).withSpec(spec);
       const outcome = await renewCertificates(deps, { ...around, ...observed, ...unused }, VERSION, t.signal);
-      const findings = findingsOf(observed, {
+      const findings = evaluateAllConditions(observed, {
         ...plan,
         ...(outcome === undefined ? {} : { tls: outcome.result }),
       });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { OwnWrites } from '../../../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { UncachedWrites } from '../../../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { rollOut } from '../../../../src/operator/cluster/reconcile/rollout.ts';
 
 it('replaces no Pod if another Pod has left since the plan was made', async (t) => {
@@ -16,7 +16,7 @@ it('replaces no Pod if another Pod has left since the plan was made', async (t) 
       },
       plan: { rollout: { kind: 'replace', pod: { name: 'demo-1', uid: 'pod-1' } } },
       applied: { isAheadOf: () => false },
-      own: new OwnWrites(),
+      uncachedWrites: new UncachedWrites(),
       writer: {
         remove: async (_type: unknown, { name }: { name: string }) => {
           removed.push(name);

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
   type ClusterStats,
-  computeClusterStats,
+  computeMetricValues,
 } from '../../../../src/operator/cluster/status/compute-metric-values.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { aRow } from '../../../support/observed-objects-fixture.ts';
 
 const statsOf = ({ observed, plan, status }: AnObservedCluster): ClusterStats =>
-  computeClusterStats(observed, plan, status);
+  computeMetricValues(observed, plan, status);
 
 /** Formats the counts as `desired/listed/voting/serving`, followed by the number of spare voters. */
 const countsOf = (cluster: AnObservedCluster): string => {

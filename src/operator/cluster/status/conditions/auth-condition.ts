@@ -19,7 +19,7 @@ const ON: ConditionReason = 'AuthEnabled';
  * Returns the AuthReady verdict. `result` is undefined if no member could be queried; the previous condition is then
  * kept as long as it can still be true.
  */
-export function authVerdict(observed: ObservedCluster, result: AuthResult | undefined): AuthVerdict {
+export function authCondition(observed: ObservedCluster, result: AuthResult | undefined): AuthVerdict {
   return result === undefined
     ? verdictWithoutResult(observed)
     : { ...verdictOf(result, observed), matchesSpec: isFinalState(result) };

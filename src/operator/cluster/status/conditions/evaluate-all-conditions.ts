@@ -21,7 +21,7 @@ import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { versionToReplace } from '../../plan/plan-version.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import { withMigration } from '../migration-status.ts';
-import { authVerdict } from './auth-condition.ts';
+import { authCondition } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict, supersededVerdict } from './backup-condition.ts';
 import { degradedCondition } from './degraded.ts';
 import { failureOf, lossOfData } from './failed-phase-cause.ts';
@@ -29,11 +29,11 @@ import { type Finding, type Verdict, verdict } from './format-status-conditions.
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
 import { progressingCondition } from './progressing.ts';
 import { quorumLostCondition } from './quorum-loss.ts';
-import { tlsVerdict } from './tls-condition.ts';
+import { tlsCondition } from './tls-condition.ts';
 
 /** Returns one finding for each condition, in any state of the cluster and its spec. */
-export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
-  const { matchesSpec: _, ...auth } = authVerdict(observed, plan.auth);
+export function evaluateAllConditions(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
+  const { matchesSpec: _, ...auth } = authCondition(observed, plan.auth);
   // A condition without a verdict is omitted.
   const verdicts: readonly (readonly [ClusterConditionType, Verdict | undefined])[] = [
     ['Available', available(observed, plan)],
@@ -43,7 +43,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
     ['QuorumLost', quorumLostCondition(observed)],
     ['DataLost', dataLost(observed)],
     ['UpgradeBlocked', upgradeBlocked(observed, plan)],
-    ['TLSReady', tlsVerdict(observed, plan)],
+    ['TLSReady', tlsCondition(observed, plan)],
     ['AuthReady', auth],
     ['BackupReady', backupVerdict(observed)],
     ['PredecessorFound', predecessorVerdict(observed)],
@@ -128,7 +128,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
   if (rejected !== undefined) {
     return verdict('False', 'WritesRefused', rejected);
   }
-  const auth = authVerdict(observed, plan.auth);
+  const auth = authCondition(observed, plan.auth);
   if (!auth.matchesSpec) {
     return verdict('False', auth.reason, auth.message);
   }

@@ -14,7 +14,7 @@ const PASSWORDS_UNENCRYPTED =
   'Authentication is enabled without client TLS (spec.security.auth.allowPlainText), so passwords and tokens cross the network unencrypted. The members already accept TLS: switch your clients to TLS, and then set spec.security.tls.';
 
 /** Returns the TLSReady verdict. `tls` is undefined if the reconcile stopped before the certificates. */
-export function tlsVerdict(
+export function tlsCondition(
   observed: ObservedCluster,
   { tls: result, blocked }: Pick<Reconciled, 'tls' | 'blocked'>,
 ): Verdict {
@@ -42,7 +42,7 @@ export function tlsVerdict(
       'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
     );
   }
-  const expiring = expiryVerdict(
+  const expiring = expiryCondition(
     result?.expiries ?? [],
     observed.nowMs,
     observed.cluster.spec.security?.tls?.certificateSecret,
@@ -95,7 +95,7 @@ const WARNING_DAYS = [1, 7, 30] as const;
  *
  * @param userSecret the user-provided Secret from which the members' certificates are copied
  */
-export function expiryVerdict(
+export function expiryCondition(
   expiries: readonly Expiry[],
   nowMs: number,
   userSecret?: TlsSpec['certificateSecret'],

@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { isAuthAnnounced } from '../../../../../src/cluster/desired-auth-state.ts';
 import type { AuthResult } from '../../../../../src/operator/cluster/plan/cluster-plan.ts';
 import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-status.ts';
-import { authVerdict } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';
-import { findingsOf } from '../../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
+import { authCondition } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';
+import { evaluateAllConditions } from '../../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 
 const secure = anObservedCluster(3).set({ tls: { client: 'tls', peer: 'tls' } });
@@ -98,11 +98,11 @@ const CASES: readonly Case[] = [
 describe('the AuthReady condition', () => {
   for (const [situation, { observed }, result, verdict, pattern] of CASES) {
     it(`is ${verdict} when ${situation}, and the cluster is Ready only if authentication matches the spec`, () => {
-      const { status, reason, message, matchesSpec: matches } = authVerdict(observed, result);
+      const { status, reason, message, matchesSpec: matches } = authCondition(observed, result);
       assert.equal(`${status} ${reason}`, verdict);
       assert.match(message, pattern);
       const plan = { ...anObservedCluster(3).plan, auth: result };
-      const findings = findingsOf(observed, plan);
+      const findings = evaluateAllConditions(observed, plan);
       const ready = findings.find(({ type }) => type === 'Ready');
       assert.equal(matches, ['AuthEnabled', 'AuthDisabled'].includes(reason));
       assert.deepEqual([ready?.status, ready?.reason], matches ? ['True', 'AsWanted'] : ['False', reason]);

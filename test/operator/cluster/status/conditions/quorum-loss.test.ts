@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { clusterFactsOf } from '../../../../../src/cluster/cluster-state-for-restore.ts';
+import { clusterStateForRestore } from '../../../../../src/cluster/cluster-state-for-restore.ts';
 import {
   quorumStartupDeadlineMs,
   survivorsOf,
@@ -83,13 +83,13 @@ it('waits for the first response of agents in new Pods before it reports a lost 
     .gated(2, 'PeersUnreachable')
     .withAgentStatus(2, { decision: { since: new Date(NOW_MS).toISOString() } });
   assert.equal(waking.condition('QuorumLost'), 'False MembersStarting');
-  assert.equal(clusterFactsOf(waking.observed).quorum, 'unclear');
+  assert.equal(clusterStateForRestore(waking.observed).quorum, 'unclear');
 
   const late = waking.later(
     (quorumStartupDeadlineMs(waking.observed) ?? assert.fail('no deadline')) - NOW_MS,
   );
   assert.equal(late.condition('QuorumLost'), 'True PeersUnreachable');
-  assert.equal(clusterFactsOf(late.observed).quorum, 'lost');
+  assert.equal(clusterStateForRestore(late.observed).quorum, 'lost');
 
   const old = { agent: { kind: 'never', polledSinceMs: NOW_MS - 31_000 } } as const;
   assert.equal(waking.pod(0, old).pod(1, old).condition('QuorumLost'), 'True PeersUnreachable');
@@ -107,7 +107,7 @@ it('does not offer a removed member as a survivor, and does not make a recovery 
     lost.status.quorumLoss?.survivors?.map(({ name }) => name),
     ['demo-2'],
   );
-  assert.equal(checkSurvivors({}, clusterFactsOf(lost.observed)), undefined);
+  assert.equal(checkSurvivors({}, clusterStateForRestore(lost.observed)), undefined);
 });
 
 describe('Pods that Kubernetes still reports as ready, but whose agents have stopped responding,', () => {
@@ -135,7 +135,7 @@ describe('Pods that Kubernetes still reports as ready, but whose agents have sto
   });
 
   it('still block a recovery', () => {
-    assert.equal(clusterFactsOf(lost.observed).quorum, 'unclear');
+    assert.equal(clusterStateForRestore(lost.observed).quorum, 'unclear');
   });
 
   const serving = {
