@@ -35,12 +35,14 @@ const CHANGE_BUCKETS_SECONDS = [0.5, 2, 10, 60, 300, 1_800];
 export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics {
   const registry = new Registry();
   const registers = [registry];
+
   const stage = new Gauge({
     name: 'quorate_agent_stage',
     help: 'Lifecycle stage of this member: 1 for the current stage, 0 for all others.',
     labelNames: ['stage'],
     registers,
   });
+
   registerProcessMetrics(registers);
   new Gauge({
     name: 'nodejs_heap_size_used_bytes',
@@ -50,12 +52,14 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
       this.set(process.memoryUsage().heapUsed);
     },
   });
+
   const decisions = new Counter({
     name: 'quorate_agent_decisions_total',
     help: 'Number of times the agent changed its decision about what to do next, by decision and reason.',
     labelNames: ['decision', 'reason'],
     registers,
   });
+
   return {
     registry,
     ...createTimingMetrics(registers),
@@ -115,6 +119,7 @@ function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'recordR
     buckets: CHANGE_BUCKETS_SECONDS,
     registers,
   });
+
   for (const request of REQUESTS) {
     requests.zero({ request });
     unanswered.inc({ request }, 0);
@@ -122,6 +127,7 @@ function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'recordR
   for (const change of MEMBER_CHANGES) {
     changes.zero({ change });
   }
+
   return {
     recordRequest: (request, durationMs) => {
       if (durationMs === undefined) {

@@ -149,6 +149,7 @@ export class ControlLoop {
       // Shutdown interrupted the observation, so logging a decision based on it would be misleading.
       return 0;
     }
+
     const decision = rules.decide(view);
     this.#history = rules.updateHistory(view, decision);
     const course = rules.handlingOf(decision, this.#toConfirm);
@@ -159,6 +160,7 @@ export class ControlLoop {
     } else {
       hashes.watchRevisions(votersToWatch(view, decision), signal);
     }
+
     if (course.kind === 'confirm') {
       return 0;
     }
@@ -185,6 +187,7 @@ export class ControlLoop {
     const result = await applyDecision(view, decision, signal);
     observer.invalidate();
     this.#failing = trackPersistentFailure(this.#failing, decision, result, clock.nowMs());
+
     switch (result.kind) {
       case 'done':
         this.#history = recordSuccess(this.#history, decision);

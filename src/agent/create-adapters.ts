@@ -82,6 +82,7 @@ export async function createAgentAdapters(
   const resolver = await openResolver(config, clock);
   const own = { host: hostOf(config.names, config.ordinal), address: ownAddress };
   const addresses = createAddressBook(resolver, own, signal);
+
   const peerHttp = createHttpClient({
     lookup: addresses.lookup,
     identity: () => certificates.materialOf('peer'),
@@ -92,6 +93,7 @@ export async function createAgentAdapters(
     identity: () => certificates.materialOf('agent'),
   });
   const apiHttp = createHttpClient({ connectionsMax: API_CONNECTIONS_MAX });
+
   const ownUrl = clientUrlOf(config.names, config.ordinal);
   const oldPods = trackPodsWithoutAgent(
     openApi(config, clock, withCallCounter(apiHttp, metrics)),
@@ -103,6 +105,7 @@ export async function createAgentAdapters(
   const peers = createPeerHttp(peerHttp);
   const metricsUrl = `http://${urlHostOf(ownAddress)}:${config.metricsPort}`;
   const volume = createFileVolumeStore(config.volume, clock, config.volumeBytes);
+
   return {
     agents: createAgentHttp(http),
     api: oldPods.api,

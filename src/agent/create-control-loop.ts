@@ -98,6 +98,7 @@ export function createLoop(
   const etcd = new LocalEtcdProbe({ ...ports, clientUrl });
   const hashes = new HashComparison({ ...ports, onEnd: () => waker.wake() });
   const membershipCalls = createMembershipCalls(logger, metrics, clock);
+
   const addressing = {
     names,
     ordinal,
@@ -117,6 +118,7 @@ export function createLoop(
     self: selfOf(config),
   };
   const observer = new Observer(parts);
+
   const recordRemoval = createRemovalRecorder(volume, () => observer.invalidate(), signal);
   const lastMigration = () => migrationOf({ record: observer.lastRecord });
   const graceMs = config.graceSeconds * 1_000;
@@ -128,6 +130,7 @@ export function createLoop(
     }
     return waitForEtcdExit(parts, verdict, signal);
   });
+
   const timer = new ChangeTimer();
   const cycle = new ControlLoop({
     ...parts,
@@ -145,6 +148,7 @@ export function createLoop(
     onDataQuarantined: () => etcd.resetFailedStarts(),
     isLeaving: hook.isRunning,
   });
+
   const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>
     canAcceptClients(await ports.maintenance.status(clientUrl, requestSignal), cycle.isDefragDue);
   return { run: () => cycle.run(signal), hook, hasStarted, recheck: () => observer.requestRecheck() };

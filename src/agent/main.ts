@@ -36,12 +36,14 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   const logger = createLogger(config.logLevel, { cluster: names.cluster, ordinal });
   const metrics = createAgentMetrics(() => Date.parse(clock.timestamp()));
   const waker = new Waker(clock);
+
   const certificates = createCertificates(config, logger, () => waker.wake());
   metrics.registerCertificateExpiry(() => certificates.status());
   const ports = await createAgentAdapters(config, clock, metrics, certificates, signal);
   const gate = await openGate(config, () => waker.wake(), logger, signal);
   const board = new StatusPublisher(selfOf(config), clock, () => certificates.status());
   const etcdPorts = [names.clientPort, names.peerPort, metricsPort];
+
   const writes = new WriteProbe({
     ...ports,
     clock,
@@ -72,12 +74,14 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     },
     signal,
   );
+
   const passwords = await startPasswordSync(
     { config, auth: ports.auth, status: () => board.status, logger },
     signal,
   );
   const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal, passwords };
   const listeners = createListeners({ ...parts, registry: metrics.registry, leave: loop.hook.run });
+
   for (const warning of describeIgnoredSettings(config.etcdVersion, {
     ...config.etcdOptions,
     ...config.tls,
@@ -87,6 +91,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   await listeners.listen();
   logger.info({ port: agentPort, volume: config.volume, gate: config.gate }, 'agent started');
   await loop.run();
+
   listeners.close();
   await ports.close();
 }

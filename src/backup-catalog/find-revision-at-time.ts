@@ -47,6 +47,7 @@ export function findRevisionAtTime(
   if (floor === undefined) {
     throw unknownStateError('the oldest backup of the history is newer than the requested time');
   }
+
   const later = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs > timeMs);
   const contradiction = later.find(
     ({ last, isLate, lastSeenAtMs }) =>
@@ -57,6 +58,7 @@ export function findRevisionAtTime(
       `a clock was wrong during the backup: the earlier ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision instead`,
     );
   }
+
   const ahead = later.filter(({ last }) => last > floor.revision);
   const next = ahead.filter(({ first, isLate }) => first <= floor.revision + 1n && !isLate);
   const readable = next.find(({ keyId }) => mayDecrypt(keyIds, keyId));

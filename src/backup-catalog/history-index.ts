@@ -59,6 +59,7 @@ export async function readIndex(
       const packed = await buffer(await store.read(name, signal));
       const json = zstdDecompressSync(packed, { maxOutputLength: INDEX_BYTES_MAX }).toString();
       const { after, runs, manifests } = v.parse(indexSchema, JSON.parse(json));
+
       return {
         after: eachDirectory((kind) => `${directory}${after[kind]}`),
         runs: runs.map(([file, first, last, lastSeenAtMs, count, isLate, keyId]) => ({
@@ -102,6 +103,7 @@ export function nextIndexOf(
     return left < Math.max(1, margin);
   });
   const settled = open.slice(0, Math.max(0, end));
+
   const indexed = new Set(manifests.map(manifestNameOf));
   const current = history.snapshots
     .filter(isUsable)
@@ -111,6 +113,7 @@ export function nextIndexOf(
     countOf(settled) >= Math.min(RUN_SEGMENTS_MAX, Math.max(1, margin)) ||
     runs.some(({ first }) => first <= floor) ||
     current.filter((each) => !indexed.has(manifestNameOf(each))).length >= NEW_MANIFESTS_MIN;
+
   const cursorOf = (kind: SegmentDirectory): string => {
     const namesIn = (segments: readonly Segment[]): readonly string[] =>
       segments
@@ -122,6 +125,7 @@ export function nextIndexOf(
     const last = namesIn(settled).at(-1) ?? after?.[kind] ?? `${history.folder}${history.id}/${kind}/`;
     return next === undefined ? last : justBefore(next);
   };
+
   return isDue
     ? {
         after: eachDirectory(cursorOf),

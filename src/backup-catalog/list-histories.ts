@@ -41,6 +41,7 @@ export async function listHistories(
 ): Promise<readonly Listing[]> {
   const listings = new Map<string, Listing>();
   let snapshots = 0;
+
   /** Lists up to the first segment of a history, and returns the name after which the listing continues. */
   const listUntilSegment = async (after: string | undefined): Promise<string | undefined> => {
     for await (const object of store.list(prefix, signal, after)) {
@@ -59,6 +60,7 @@ export async function listHistories(
     }
     return undefined;
   };
+
   let after: string | undefined;
   do {
     after = await listUntilSegment(after);

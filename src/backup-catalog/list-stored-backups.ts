@@ -53,6 +53,7 @@ export async function readCatalog(
   const unfinished: Catalog['unfinished'][number][] = [];
   const listings = await listHistories(store, prefix, signal);
   const marked = listings.filter(({ takeover }) => takeover !== undefined);
+
   for (const listing of listings) {
     const { clusterId, folder } = listing;
     const { takeover } = marked.find((each) => each.clusterId === clusterId && each.folder === folder) ?? {};
@@ -66,6 +67,7 @@ export async function readCatalog(
     ]);
     histories.push({ ...historyOf(listing, snapshots, index, folded), ...(takeover && { takeover }) });
   }
+
   const lastWriteMs = [
     ...histories.map(({ storedAtMs }) => storedAtMs),
     ...unfinished.map(({ modifiedAtMs }) => modifiedAtMs),
@@ -95,12 +97,14 @@ export async function readEndOfHistory(
   if (listing === undefined) {
     return undefined;
   }
+
   const index = await loadIndex(reader, listing);
   const snapshots = await readSnapshots(
     reader,
     listing,
     completeSnapshotsOf(listing).slice(-RECENT_SNAPSHOTS),
   );
+
   const foldEnd = async (kind: SegmentDirectory): Promise<Folded> => {
     const start = await foldSegments(reader, listing, kind, index?.after[kind], UNINDEXED_SEGMENTS_MAX);
     const [first, last] = [start.segments[0]?.first ?? 0n, start.segments.at(-1)?.first ?? 0n];
@@ -118,6 +122,7 @@ export async function readEndOfHistory(
     }
     return start;
   };
+
   const folded = await Promise.all(listing.directories.map(foldEnd));
   const history = historyOf(listing, snapshots, index, folded);
   return folded.every(({ isComplete }) => isComplete) ? history : { ...history, isPartial: true };
@@ -255,6 +260,7 @@ function historyOf(
   const manifests = snapshots.filter(isUsable).map(({ manifest }) => manifest);
   const hasSegments = directories.length > 0;
   const indexed = hasSegments ? (index?.runs ?? []) : [];
+
   return {
     id,
     folder,

@@ -41,6 +41,7 @@ export function selectHistory(all: readonly RevisionHistory[], selection: Histor
   if (histories.length === 0) {
     throw new NoBackupError(`${place} holds no complete backup`);
   }
+
   const begun = histories.filter((history) => hasStarted(history, target));
   // A restore that was cancelled must not change what the next restore selects.
   const regular = begun.filter((each) => target.kind === 'revision' || !hasOnlySafetyBackups(each));
@@ -50,12 +51,14 @@ export function selectHistory(all: readonly RevisionHistory[], selection: Histor
       `there is no backup from before ${describeTarget(target)}; the backup store holds ${listOf(histories)}`,
     );
   }
+
   const lineages = lineagesOf(all);
   const matching = started.filter(
     (history) =>
       (target.kind === 'revision' && target.revision <= newestRevisionOf(history)) ||
       !started.some((other) => supersedes(lineages, other, history)),
   );
+
   const living = started.find(({ id }) => target.kind === 'latest' && id === selection.archived?.history);
   const seenAtMs = (selection.archived?.timeMs ?? 0) - SKEW_MS_MAX;
   // The archive knows which history of its own cluster lives. A re-created cluster still needs the user's choice.
@@ -66,6 +69,7 @@ export function selectHistory(all: readonly RevisionHistory[], selection: Histor
   if (isAlive) {
     return living;
   }
+
   const [only, second] = matching;
   if (only === undefined || second !== undefined) {
     throw new HistoryAmbiguousError(

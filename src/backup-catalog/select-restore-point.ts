@@ -133,6 +133,7 @@ function newestPointOf(
       ? undefined
       : `it is encrypted with key ${keyIdOf(snapshot)}`;
   };
+
   const past = history.snapshots.filter(({ takenAtMs }) => takenAtMs <= untilMs);
   const snapshots = past.filter((each) => whySkipped(each) === undefined);
   // The schedule's own objects count even if their key is missing, so that the error names the key.
@@ -141,6 +142,7 @@ function newestPointOf(
     ({ keyId }) => schedule === undefined || mayDecrypt(ownKeys, keyId),
   );
   const point = highestOf([...segments.map(pointOfSegment), ...snapshots.map(pointOfSnapshot)]);
+
   const skipped = past.findLast(({ revision }) => revision > (point?.revision ?? 0n));
   const remark =
     skipped &&
@@ -148,6 +150,7 @@ function newestPointOf(
   if (point === undefined) {
     throw new PointMissingError(`the ${remark}`);
   }
+
   rejectTimeOfNextSnapshot(history, point, untilMs);
   const routes = routesTo(history, point.revision, keyIds);
   return { history, revision: point.revision, point, routes, remark: remark && `The newer ${remark}.` };
@@ -238,6 +241,7 @@ function unreachableError(
   if (!isUsable(nearest)) {
     return nearest.manifest as Error;
   }
+
   const needed = [...new Set([keyIdOf(nearest), ...chain.segments.map(({ keyId }) => keyId)])];
   const missing = needed.filter((keyId) => !mayDecrypt(keyIds, keyId));
   const provided = keyIds.length === 0 ? 'no key was provided' : `the provided key is ${keyIds.join(', ')}`;

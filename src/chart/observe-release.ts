@@ -59,6 +59,7 @@ export async function observeRelease(
     readObject(context, CONFIG_MAP, chartNamesOf(name).formation, signal),
     Promise.all(podNames.map((pod) => readObject(context, POD, pod, signal))),
   ]);
+
   const data: ConfigMapData = liveRecord?.data ?? {};
   // The hook records a withdrawn restore even if the cluster has not been created yet.
   const isAbsent = data['record'] === undefined;
@@ -68,6 +69,7 @@ export async function observeRelease(
       readObject(context, CLAIM, claimNameOf(name, ordinal), signal),
     ),
   );
+
   return {
     nowMs: context.nowMs(),
     cluster: {

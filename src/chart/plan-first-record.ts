@@ -26,6 +26,7 @@ export function planFirstRecord(observed: ObservedCluster, clusterUid: string): 
   if (size === 0 || unknown.length > 0) {
     return `Waiting for the agents to report an empty volume or readable data: ${unknown.map(({ pod }) => pod).join(', ')}.`;
   }
+
   const found = reports.flatMap(({ status }) => status?.data ?? []);
   const [first] = found;
   if (first === undefined) {
@@ -36,6 +37,7 @@ export function planFirstRecord(observed: ObservedCluster, clusterUid: string): 
       ? { phase: 'Unformed', clusterUid, generation: 1, maxLearners: MAX_LEARNERS }
       : `No cluster is created, because these PVCs may hold data: ${unseen.map((claim) => claim.name).join(', ')}. Increase replicaCount, or delete the PVCs.`;
   }
+
   const identities = new Set(
     found.map(({ clusterId, maxLearners }) => `${clusterId} ${maxLearners ?? MAX_LEARNERS}`),
   );
@@ -45,6 +47,7 @@ export function planFirstRecord(observed: ObservedCluster, clusterUid: string): 
     );
     return `The volumes hold data of different clusters: ${list.join(', ')}. Delete the PVCs and the Pods that have the wrong data.`;
   }
+
   const generation = Math.max(...found.map((data) => data.generation ?? 1));
   const isUnmanaged = found.every((data) => data.generation === null);
   return (

@@ -83,12 +83,14 @@ export class RestoreDriver {
       }
       return { kind: 'again' };
     }
+
     const { config } = this.#context;
     await this.#stopMembers(observed, facts, signal);
     const { restores, formation } = facts.stored;
     if (action.kind === 'start-job' && config.restore !== null && restores?.active !== undefined) {
       this.#effects.server.start(config.restore, restores.active, formation.maxLearners, observed);
     }
+
     const progress = action.kind === 'wait' ? action.progress : undefined;
     if (progress?.reason === 'BackingUp') {
       await this.#takeSafetyBackup(observed, signal);

@@ -63,6 +63,7 @@ export function createPrepareStep(context: ChartContext): JobStep {
   const agents = new AgentReports(context);
   let sinceMs = context.nowMs();
   let hasDeletedSet = false;
+
   return async (signal) => {
     const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
     const { liveSet, nowMs } = observed;
@@ -78,6 +79,7 @@ export function createPrepareStep(context: ChartContext): JobStep {
       await writeRecordData(context, observed, {}, signal);
       return { kind: 'again' };
     }
+
     const objection = await findObjection(context, observed, signal);
     const first = changeToMakeFirst(context, observed, objection);
     if (first !== undefined && liveSet !== undefined) {
@@ -90,6 +92,7 @@ export function createPrepareStep(context: ChartContext): JobStep {
     if (why !== undefined) {
       return { kind: 'again', why };
     }
+
     const isAccepted = await accept(context, observed, signal);
     hasDeletedSet = isAccepted && (await deleteSetWithOtherClaims(context, observed, signal));
     return { kind: isAccepted && !hasDeletedSet ? 'done' : 'again' };
@@ -278,6 +281,7 @@ async function retireEarlierRevisions(
   const { api, config, logger } = context;
   const { annotation, data, nowMs } = observed;
   const jobs = await listSetupJobs(context, signal);
+
   const live = annotation?.restore ?? null;
   let restores = withdrawRestores(config.restore, live, observed.restores, nowMs);
   // The target may be a failed revision, whose values were never current.
@@ -295,6 +299,7 @@ async function retireEarlierRevisions(
     await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
     return false;
   }
+
   // Helm may fail after this hook, or may have timed out already. Only the current Job can then finish its restore.
   const isCurrentNeeded = annotation?.setupJob === config.setupJob || restores.active !== undefined;
   for (const job of jobs) {

@@ -95,6 +95,7 @@ export function createSetupStep(unguarded: ChartContext, effects: SetupEffects):
   };
   let waitsUntilMs = context.nowMs() + BECOME_CURRENT_MS_MAX;
   let missing: string | undefined = 'The Secrets have not been written yet.';
+
   const step: JobStep = async (signal) => {
     const observed = await deps.agents.addTo(await observeRelease(deps, 'if-needed', signal), signal);
     if (observed.annotation?.setupJob !== config.setupJob) {
@@ -109,6 +110,7 @@ export function createSetupStep(unguarded: ChartContext, effects: SetupEffects):
     missing &&= await writeSecrets(deps, observed, 'update', signal).catch(errorText);
     return advance(deps, observed, missing, signal);
   };
+
   // A restore that is abandoned halfway could leave the members stopped, so other errors are retried here.
   return (signal) =>
     step(signal).catch((error: unknown) => {
@@ -158,18 +160,21 @@ async function advance(
     // The cluster must not start on the version or the security of earlier values.
     return createRecord(deps, observed, missing ?? replacing, signal);
   }
+
   const state = incompatible === undefined ? servedStateOf(observed, config.security) : undefined;
   const entries = { [JOB_KEY]: config.setupJob, ...(state && recordedStateEntry(state)) };
   if (Object.entries(entries).some(([key, value]) => observed.data[key] !== value)) {
     await writeRecordData(deps, observed, { ...observed.data, ...entries }, signal);
     return { kind: 'again' };
   }
+
   const isPlain = config.security === 'none';
   const disabling =
     isPlain && config.size > 0
       ? await disableAuthentication(deps, deps.openAuthApi, observed, signal)
       : undefined;
   const why = missing ?? disabling;
+
   // A failed restore that stays in the values must not end the Job while the cluster still needs it.
   const restored = await deps.restores
     .advance(observed, observed.data, signal)
@@ -182,6 +187,7 @@ async function advance(
   if (restored.kind !== 'done') {
     return restored;
   }
+
   if (why !== undefined || config.size === 0) {
     return finishUnless(deps, why);
   }
@@ -283,11 +289,13 @@ async function disableAuthentication(
   if (connection === undefined || password === undefined) {
     return undefined;
   }
+
   const { client } = portsOf(context.config);
   const clientUrls = observed.pods
     .toSorted((a, b) => Number(b.ready) - Number(a.ready))
     .flatMap(({ podIP }) => (podIP === undefined ? [] : `http://${urlHostOf(podIP)}:${client}`));
   using api = open(password);
+
   const outcome = await syncAuth(
     {
       api,
@@ -303,6 +311,7 @@ async function disableAuthentication(
   if (outcome.kind !== 'off') {
     return `Disabling authentication${outcome.kind === 'unanswered' ? ` (${outcome.why})` : ''}.`;
   }
+
   // An agent that still has a certificate may enable authentication again, if it read the earlier values just before.
   if (observed.pods.some(({ tls }) => !isPlain(tls))) {
     return 'Authentication is disabled. Waiting for Kubernetes to replace the Pods.';

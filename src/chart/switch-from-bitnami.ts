@@ -56,11 +56,13 @@ export async function switchFromBitnami(
   if (unfit !== undefined) {
     return { kind: 'refuse', message: unfit };
   }
+
   const peers = createPeerHttp(context.http);
   const old = await surveyOldCluster(config, observed, peers, signal);
   if ('message' in old) {
     return old;
   }
+
   // What an earlier switch has recorded is outdated if the release has returned to the old chart since then.
   const surveyed = { ...observed, pods: old.pods, recorded: undefined };
   const objection =
@@ -71,6 +73,7 @@ export async function switchFromBitnami(
   if (objection !== undefined) {
     return objection;
   }
+
   await writeSecrets(context, observed, 'create', signal);
   await recordOldCluster(context, surveyed, old.clusterId, signal);
   await labelOldPods(context, old.pods, signal);
@@ -135,11 +138,13 @@ export async function surveyOldCluster(
         : [];
     }),
   ).then((lists) => lists.flat());
+
   const [first] = answers;
   if (first === undefined || answers.length !== config.size || pods.length !== config.size) {
     const message = `The switch needs all ${config.size} members to be ready and to respond on port ${peer}, but only ${answers.length} do. Check the Pods, and the value containerPorts.peer.`;
     return { kind: 'wait', message };
   }
+
   const other = answers.find(
     ({ clusterId, members }) =>
       clusterId !== first.clusterId ||
@@ -169,6 +174,7 @@ async function recordOldCluster(
       `The ConfigMap ${name}-formation does not describe the running cluster ${clusterId}. If it is left over from an earlier release, run \`kubectl --namespace ${namespace} delete configmap ${name}-formation\`.`,
     );
   }
+
   const formed = {
     phase: 'Formed',
     clusterUid: randomUUID(),
@@ -182,6 +188,7 @@ async function recordOldCluster(
     ...(version && recordedStateEntry({ ...config, version: formatEtcdVersion(version) })),
     ...(isAbsent && { record: formatFormationRecord(formed) }),
   };
+
   if (!isDeepStrictEqual(data, observed.data) && !(await writeRecordData(context, observed, data, signal))) {
     throw new Error('another client has changed the formation ConfigMap');
   }

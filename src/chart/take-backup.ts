@@ -99,6 +99,7 @@ export async function takeChartBackup(
   if (backup === null || record?.phase !== 'Formed') {
     throw new Error(`there is nothing to back up, because the cluster ${name} has not formed yet`);
   }
+
   const { clusterUid: uid, generation, clusterId: id } = record;
   const parent = parentOf(restores, id);
   const { maxBackups, maxAge, compression } = backup;
@@ -115,6 +116,7 @@ export async function takeChartBackup(
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
     ...(kind === 'safety' ? { precedes: 'Restore' } : {}),
   };
+
   await using opened = await openJobStore(job);
   const { stored, etcd } = await backUp(job, opened, signal);
   logger.info({ stored: stored.name, revision: etcd.revision }, 'backup stored');

@@ -39,6 +39,7 @@ export async function writeSecrets(
   const names = chartNamesOf(config.name);
   const before = await readOwnSecret(context, names.connectionSecret, signal);
   const published = publishedPasswordOf(before, config);
+
   await replaceRetiredPassword(context, release, published, signal);
   await ensurePasswordSecret(context, release, signal);
   const desired = await readDesiredPassword(context, signal);
@@ -47,6 +48,7 @@ export async function writeSecrets(
       'The root password ends with a line break, which clients must send too. To remove it, change the password.',
     );
   }
+
   const keyProblem = await writeSigningKey(context, signal);
   const certificateProblem = await writeCertificates(context, release, mode, signal);
   const missing = certificateProblem ?? desired.why;
@@ -54,6 +56,7 @@ export async function writeSecrets(
   if (missing !== undefined && before === undefined) {
     return missing;
   }
+
   const hasOwnFiles = hasTls(config) && config.security !== 'tls-cert-manager';
   const client = hasOwnFiles ? await readOwnSecret(context, names.clientSecret, signal) : undefined;
   // The Secret may be left over from an earlier cluster, whose password the new cluster never gets.
@@ -67,6 +70,7 @@ export async function writeSecrets(
     ...(password === undefined ? {} : { username: ROOT, password }),
     tlsFiles: client && dataIn(client),
   };
+
   const kept = keptMetadataOf(config, names.connectionSecret);
   const key = connectionKeysOf(config.connectionKeys).password;
   const metadata = { ...kept, annotations: { ...kept.annotations, [PASSWORD_KEY_ANNOTATION]: key } };
@@ -88,6 +92,7 @@ export async function readDesiredPassword(
   const { config, environment } = context;
   const connection = await readObject(context, SECRET, chartNamesOf(config.name).connectionSecret, signal);
   const normalize = (text: string): string => rootPasswordOf(text, publishedPasswordOf(connection, config));
+
   const provided = environment[PASSWORD_VARIABLE];
   if (provided !== undefined) {
     const value = normalize(provided);
@@ -97,6 +102,7 @@ export async function readDesiredPassword(
     }
     return { password: value };
   }
+
   if (config.desiredPassword === null) {
     return {};
   }

@@ -53,11 +53,13 @@ export function desiredLeavesOf(
   const extra = Object.groupBy(tls.extraSANs ?? [], (each) => (isIP(each) === 0 ? 'names' : 'addresses'));
   const periodMs = rotationPeriodOf(tls) ?? 0;
   const lifeMs = Math.max(LEAF_LIFE_MS, periodMs * LIFE_PER_PERIOD);
+
   const leaf = (name: LeafName, secret: string, request: Omit<LeafRequest, 'lifeMs'>): DesiredLeaf => ({
     name,
     secret,
     request: { ...request, lifeMs },
   });
+
   return [
     // etcd's gRPC gateway presents this certificate to etcd, so it is also a client certificate.
     leaf('server', names.serverSecret, {

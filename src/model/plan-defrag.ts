@@ -64,11 +64,13 @@ export function planDefrag(
   if (why !== undefined) {
     return { kind: 'wait', why };
   }
+
   const leader = fragmented.find(({ member, status }) => status?.leaderId === member.id);
   const successor = voters.find((voter) => !fragmented.includes(voter));
   if (leader !== undefined && successor !== undefined) {
     return { kind: 'hand-over', leader: leader.member, target: successor.member.id };
   }
+
   const isLast = (voter: DefragCandidate): boolean => voter === leader || progress.led.has(voter.member.id);
   const next = fragmented.find((voter) => !isLast(voter)) ?? fragmented[0];
   if (next === undefined) {
@@ -77,6 +79,7 @@ export function planDefrag(
   if (next.isSendingSnapshot) {
     return { kind: 'wait', why: `${next.member.name} is sending a snapshot` };
   }
+
   const isQuick = (next.status?.dbSizeInUseBytes ?? 0) <= QUICK_BYTES_MAX;
   const mayRestart =
     policy.restarts && voters.length >= VOTERS_MIN && !progress.restarted.has(next.member.id);

@@ -51,9 +51,11 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
   const metrics = createOperatorMetrics(() => state.queue?.depth() ?? 0);
   const transport = withCallMetrics(await openTransport(config), metrics);
   const api = createHttpObjectClient({ transport, fieldManager: FIELD_MANAGER });
+
   const servers: Pick<Server, 'close' | 'closeAllConnections'>[] = [];
   const shutdown = new AbortController();
   let webhookDone: Promise<void> | undefined;
+
   try {
     // If one server fails to start, the others are closed. Otherwise the operator would appear healthy.
     for (const { address, endpoints } of listenersOf(config, metrics, state)) {
@@ -70,6 +72,7 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
       servers.push(webhook.server);
       webhookDone = webhook.run(AbortSignal.any([signal, shutdown.signal]));
     }
+
     const minor = await fetchServerMinor(config, { transport, logger }, signal);
     const domain = await detectClusterDomain(config, logger, signal);
     const settings = settingsOf(config, minor, domain.name);
@@ -118,6 +121,7 @@ async function runAsLeader(
   // The kubelet restarts a container only after it has exited, so the new process need not wait for its own Lease.
   const instance = `${hostname()}_${config.podUid ?? crypto.randomUUID()}`;
   const http = createHttpClient();
+
   const work = async (workSignal: AbortSignal): Promise<void> => {
     metrics.leading.set(1);
     logger.info({ instance }, 'starting the controllers');
@@ -149,11 +153,13 @@ async function runAsLeader(
       state.queue = undefined;
     }
   };
+
   try {
     if (config.leaderElection === undefined) {
       await work(signal);
       return 'stopped';
     }
+
     const { namespace, name } = config.leaderElection;
     return await leadWhenElected(
       {

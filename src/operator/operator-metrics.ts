@@ -31,6 +31,7 @@ export function createOperatorMetrics(
   const registers = [registry];
   const ofClusters = createClusterMetrics(nowMs, registers);
   registerProcessMetrics(registers);
+
   new Gauge({
     name: 'quorate_operator_queue_depth',
     help: 'Number of clusters waiting for a worker.',
@@ -51,6 +52,7 @@ export function createOperatorMetrics(
     buckets: DURATION_BUCKETS_SECONDS,
     registers,
   });
+
   return {
     ...ofClusters,
     registry,

@@ -82,6 +82,7 @@ const COMPONENT = 'quorate-operator';
 export async function runControllers(deps: OperateDeps, signal: AbortSignal): Promise<void> {
   const { api, clock, random, namespaces } = deps;
   const observe = (key: string) => observeCluster(reconcile, key);
+
   const queue = createClusterQueue(deps, {
     work: (key, workSignal) => reconcileCluster(reconcile, key, workSignal),
     priorityOf: (key) => reconcilePriorityOf(observe(key)),
@@ -96,9 +97,11 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
   const onNotification = (type: ResourceType, notification: ReflectorNotification): void =>
     logWatchFailure(deps.logger, type, notification);
   const views = createObjectCaches({ reader: api, namespaces, clock, random, onChange, onNotification });
+
   const source = { component: COMPONENT, instance: deps.instance };
   const events = createEventRecorder({ events: api, source, clock, random });
   const reconcile = reconcileDepsOf(deps, { views, events, onChange }, signal);
+
   const common = {
     reader: api,
     writer: api,
@@ -123,8 +126,10 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     schedules: reconcile.schedules,
     logger: deps.logger,
   });
+
   deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));
   deps.metrics.followUpgrades(() => (signal.aborted ? undefined : reconcile.upgrades.counts()));
+
   // Until the caches are synced, an object that is missing from them may still exist.
   const runOnceSynced = async (): Promise<void> => {
     await views.whenSynced(signal);
@@ -163,6 +168,7 @@ function reconcileDepsOf(
   const { clusterDomain } = settings;
   const nowMs = (): number => Date.parse(clock.timestamp());
   const secrets = api;
+
   const identities = new OperatorClientCertificates({
     secrets,
     issuer,
@@ -171,13 +177,14 @@ function reconcileDepsOf(
   });
   const reconciler = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
   const certificates = {
-    certificates: reconciler,
+    reconciler,
     identities,
     clusterDomain,
     secretsAccess: deps.secretsAccess,
   };
   const secureHttp = (cluster: string): HttpClient | undefined => identities.httpOf(cluster);
   const uncachedWrites = new UncachedWrites();
+
   return {
     views,
     advice: deps.advice,

@@ -29,6 +29,7 @@ export function checkedApi(context: CommandContext) {
     }
     return outcome.value;
   };
+
   return {
     /** Returns undefined if the object does not exist. */
     find: async <T extends KubeObject>(
@@ -78,6 +79,7 @@ export async function explainFailure(
       `no usable response from the API server ${server} (${failure.why}). Check the connection with \`kubectl version\`.`,
     );
   }
+
   switch (failure.kind === 'refused' ? failure.status : undefined) {
     case 401:
       return new PluginError(

@@ -110,6 +110,7 @@ function agent(resolved: ResolvedSpec, lifecycle: Container['lifecycle']): Conta
 export function agentEnvironment(resolved: ResolvedSpec): readonly EnvVar[] {
   const { names, ownerUid, settings, spec, version } = resolved;
   const volumeBytes = agentVolumeBytes(spec, resolved.volumeBytes);
+
   return [
     value('QUORATE_CLUSTER', names.cluster),
     // Distinguishes this cluster from an earlier cluster with the same name while the API server is unavailable.

@@ -27,9 +27,11 @@ export function claimTemplateOf({
   if (storage?.medium === 'Ephemeral') {
     return undefined;
   }
+
   const { metadata, spec } = storage?.volumeClaimTemplate ?? {};
   const { resources, storageClassName: _, ...others } = spec ?? {};
   const storageClassName = storageClassOf(storage);
+
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',

@@ -42,6 +42,7 @@ export function resolveSpec(
       message: `spec.version "${versionText}" is not supported. Use a release of etcd ${minors}, such as ${DEFAULT_ETCD_VERSION}.`,
     };
   }
+
   const image = spec.image ?? imageReferenceOf(spec.repository ?? REPOSITORY_DEFAULT, version);
   if (typeof image !== 'string') {
     return image;
@@ -50,6 +51,7 @@ export function resolveSpec(
   if (typeof options !== 'string') {
     return options;
   }
+
   const { name, namespace, uid: ownerUid } = source;
   const resolved: ResolvedSpec = {
     names: objectNamesOf(name),
@@ -66,6 +68,7 @@ export function resolveSpec(
     settings,
     tls: encryption === 'plain' ? undefined : encryption,
   };
+
   const error =
     validatePodPatch(resolved) ??
     validateJobPodTemplate('jobPodTemplate', spec.jobPodTemplate) ??

@@ -61,6 +61,7 @@ export function sourceCheckPod(metadata: KubeMetadata, image: string, connection
     clientCertificateSecret,
     hasPeerAutoTls,
   } = connection;
+
   const credentials = sourceVolumeOf({
     migration: { endpoints, ...(clientCertificateSecret === undefined ? {} : { clientCertificateSecret }) },
     security: { auth: rootPasswordSecret === undefined ? {} : { rootPasswordSecret } },
@@ -78,6 +79,7 @@ export function sourceCheckPod(metadata: KubeMetadata, image: string, connection
     ...whole('ca', caSecret, CHECK_CA_PATH),
     ...whole('certificate', certificateSecret, CHECK_CERTIFICATE_PATH),
   ];
+
   const container: Container = {
     name: SOURCE_CHECK_TASK,
     image,
@@ -88,6 +90,7 @@ export function sourceCheckPod(metadata: KubeMetadata, image: string, connection
     volumeMounts: mountsOf(mounted),
     securityContext: CONTAINER_SECURITY,
   };
+
   return {
     metadata,
     spec: {

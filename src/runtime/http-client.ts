@@ -87,6 +87,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     { ...pool, rejectUnauthorized: options.acceptsSelfSigned !== true },
     identity,
   );
+
   return {
     send: (request, signal) => {
       const isSecure = request.url.startsWith('https:');
@@ -149,12 +150,14 @@ async function send(
   const { url, method = 'GET', headers = {}, body, serverName, ca, onLine, timer } = request;
   const { bodyBytesMax = BODY_BYTES_MAX } = request;
   let exchange: ClientRequest | undefined;
+
   try {
     const server = {
       ...(serverName === undefined ? {} : { servername: serverName }),
       ...(ca === undefined ? {} : { ca: trustAnchors(ca) }),
     };
     exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
+
     const response = await sendHttpRequest(exchange, body, signal);
     const text =
       onLine === undefined || response.statusCode !== 200

@@ -25,6 +25,7 @@ const CONNECT_MS_MAX = 2_000;
 export function trackOutboundSockets(): OutboundSockets {
   const tracked = new Set<Socket>();
   let isClosed = false;
+
   const track = (message: unknown): void => {
     const socket = socketIn(message);
     if (socket === undefined) {
@@ -42,6 +43,7 @@ export function trackOutboundSockets(): OutboundSockets {
       process.nextTick(() => closeSocket(socket));
     }
   };
+
   subscribe(SOCKET_CHANNEL, track);
   return {
     end: () => {

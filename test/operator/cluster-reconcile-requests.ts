@@ -148,7 +148,7 @@ function depsOf(
   const http = agentsOf(world);
   const nowMs = clock.nowMs;
   const certificates = {
-    certificates: new CertificateReconciler({ secrets: api, writer: api, issuer, nowMs, random: () => 0.5 }),
+    reconciler: new CertificateReconciler({ secrets: api, writer: api, issuer, nowMs, random: () => 0.5 }),
     identities: new OperatorClientCertificates({ secrets: api, issuer, nowMs }),
     clusterDomain: CLUSTER_DOMAIN,
     secretsAccess: undefined,

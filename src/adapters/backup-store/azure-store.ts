@@ -27,6 +27,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => azureErrorOf(error, settings, name));
   const { encryptionScope } = settings;
+
   const store: BackupStoreClient = {
     // The URL of the client may contain a SAS.
     place: `${endpointOf(settings)}/${settings.container}/${names.keyOf('')}`,
@@ -51,6 +52,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
           }),
         );
       const { readableStreamBody, contentLength, etag } = await get(0, undefined, signal);
+
       const reopen = (offset: number): Promise<Readable> =>
         withStallTimeout(
           idleMs,
@@ -78,6 +80,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
     removeIncompleteWrites: async () => {},
     close: async () => {},
   };
+
   return stallGuardedStore(store, idleMs);
 }
 
@@ -164,6 +167,7 @@ function azureErrorOf(error: unknown, settings: AzureSettings, name: string, isB
     readonly details?: { readonly errorCode?: unknown };
     readonly response?: { readonly bodyAsText?: unknown };
   };
+
   const names = [code, details?.errorCode, errorName].filter(
     (each): each is string => typeof each === 'string',
   );
@@ -172,6 +176,7 @@ function azureErrorOf(error: unknown, settings: AzureSettings, name: string, isB
     ...BY_ERROR_NAME,
     ContainerNotFound: ['STORE_PLACE_MISSING', missingBucketText(address)],
   };
+
   return remoteErrorOf(error, {
     ...address,
     url: `azure://${settings.account}/${settings.container}/${name}`,

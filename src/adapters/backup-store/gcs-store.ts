@@ -33,6 +33,7 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => gcsErrorOf(error, settings, name));
   const mappedUpload = mapErrors((error, name) => gcsErrorOf(error, settings, name, true));
+
   const store: BackupStoreClient = {
     place: `gs://${settings.bucket}/${names.keyOf('')}`,
     write: (name, bytes, signal) =>
@@ -74,6 +75,7 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
     removeIncompleteWrites: async () => {},
     close: async () => {},
   };
+
   return stallGuardedStore(store, idleMs);
 }
 

@@ -47,6 +47,7 @@ export async function* resumableRead(
         throw mapped;
       }
     }
+
     if (count === bytes) {
       return;
     }

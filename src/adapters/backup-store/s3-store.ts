@@ -32,6 +32,7 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
   const names = prefixedNames(settings.path);
   const mapped = mapErrors((error, name) => s3ErrorOf(error, settings, name));
   const uploader = new S3Uploader(client, settings.encryption);
+
   return {
     place: `s3://${Bucket}/${names.keyOf('')}`,
     write: (name, bytes, signal) =>

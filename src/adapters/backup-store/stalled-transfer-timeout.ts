@@ -11,6 +11,7 @@ export function stallGuardedStore(store: BackupStoreClient, idleMs: number): Bac
   const limitMs = IDLE_PERIODS * idleMs;
   const guarded = <T>(name: string, work: (guard: Guard) => Promise<T>): Promise<T> =>
     withStallTimeout(limitMs, `${store.place}${name}`, work);
+
   return {
     ...store,
     write: (name, bytes, signal) =>
@@ -62,6 +63,7 @@ export async function withStallTimeout<T>(
   const stalled = Promise.withResolvers<never>();
   const scope = new AbortController();
   let isSuspended = false;
+
   const timer = setTimeout(() => {
     if (!isSuspended) {
       stalled.reject(
@@ -77,6 +79,7 @@ export async function withStallTimeout<T>(
     isSuspended = isWaitingForSource;
     timer.refresh();
   };
+
   try {
     return await Promise.race([stalled.promise, work({ signal: scope.signal, progress })]);
   } finally {

@@ -128,6 +128,7 @@ function mapSystemError(
 ): StoreErrorMapping | undefined {
   const target = endpoint ?? 'the backup store';
   const code = errorCode(error) ?? '';
+
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const pathStyle = field === 's3' ? ', or set s3.forcePathStyle to true' : '';
     return [
@@ -149,6 +150,7 @@ function mapSystemError(
       `the TLS handshake with ${target} failed; check ${field}.endpoint and the proxy`,
     ];
   }
+
   const check = endpoint === undefined ? '' : `${field}.endpoint, `;
   return SYSTEM_CODES.test(code)
     ? ['STORE_UNREACHABLE', `${target} cannot be reached; check ${check}network policies and the proxy`]

@@ -137,12 +137,14 @@ export function createEtcd3Clients(
 ): Etcd3Clients {
   const clients = new Map<string, HashingEtcd3>();
   let currentMaterial: TlsMaterial | undefined;
+
   const close = (): void => {
     for (const client of clients.values()) {
       client.close();
     }
     clients.clear();
   };
+
   const of = (url: string, name: string): HashingEtcd3 => {
     const material = identity();
     if (material !== currentMaterial) {
@@ -159,6 +161,7 @@ export function createEtcd3Clients(
     clients.set(key, client);
     return client;
   };
+
   return {
     of: (url) => of(url, new URL(url).hostname),
     reach: async (clientUrl, signal) => {

@@ -50,6 +50,7 @@ async function* blobsOf(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const cancel = (): void => messages.cancel();
   signal.addEventListener('abort', cancel, { once: true });
+
   // The time that a slow store takes to accept a chunk does not count.
   let isWaiting = true;
   using idle = setTimeout(() => {
@@ -57,6 +58,7 @@ async function* blobsOf(
       messages.destroy(new Error(`it sent nothing for ${idleMsMax / 1_000} s`));
     }
   }, idleMsMax);
+
   try {
     signal.throwIfAborted();
     for await (const { blob } of messages as AsyncIterable<{ readonly blob: Buffer }>) {

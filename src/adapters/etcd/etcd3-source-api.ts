@@ -30,6 +30,7 @@ export function createEtcd3SourceApi(
       if (probe.kind === 'unknown' && passwordVerdictIn(probe.why) === undefined) {
         return { kind: 'unreachable', why: probe.why };
       }
+
       const request = requesterFor(clients, clientUrl, signal);
       const users = await request(({ auth }, options) => auth.userList(options), ACCESS_MS);
       if (users.kind === 'answered') {

@@ -58,6 +58,7 @@ export async function restoreSnapshot(
   const absent = absentVoterUrl === undefined ? '' : `,absent=${absentVoterUrl}`;
   const revision = Number(options.revision ?? 0);
   const added = startRevisionOf(revision, options.revisionFloor ?? 0) - revision;
+
   const args = [
     'snapshot',
     'restore',
@@ -75,6 +76,7 @@ export async function restoreSnapshot(
     ...(options.bumpsRevision ? ['--bump-revision', String(added), '--mark-compacted'] : []),
     ...(options.skipsHashCheck ? ['--skip-hash-check'] : []),
   ];
+
   try {
     await run(program, args, signal);
     if (options.bumpsRevision) {

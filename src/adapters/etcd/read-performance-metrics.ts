@@ -51,6 +51,7 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
         'etcd_debugging_mvcc_compact_revision',
         'etcd_debugging_mvcc_keys_total',
       ].map((name) => metrics.get(name));
+
       return syncs === undefined || syncSeconds === undefined || lateHeartbeats === undefined
         ? undefined
         : {

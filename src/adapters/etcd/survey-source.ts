@@ -27,6 +27,7 @@ export async function surveySource(
   if (failure !== undefined || first === undefined) {
     return failure ?? { kind: 'unreachable', why: 'no endpoint is specified' };
   }
+
   const { clusterId, members } = first.list;
   const other = lists.find(({ list }) => list.clusterId !== clusterId);
   if (other !== undefined) {
@@ -35,6 +36,7 @@ export async function surveySource(
       why: `${first.endpoint} and ${other.endpoint} belong to different clusters`,
     };
   }
+
   const surveyed = members
     .filter(isIncluded)
     .map((member) => surveyMember(deps, { member, clusterId, endpoint: first.endpoint }, signal));

@@ -67,6 +67,7 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
   let { offset, crc, index } = end;
   let pending: Buffer[] = [];
   let pendingBytes = 0;
+
   const flush = async (): Promise<void> => {
     const bytes = Buffer.concat(pending);
     await file.write(bytes, 0, bytes.length, offset);
@@ -74,6 +75,7 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
     pending = [];
     pendingBytes = 0;
   };
+
   const add = async (type: number, data: Uint8Array): Promise<void> => {
     crc = crc32c(crc, data);
     const framed = frameRecord(
@@ -89,6 +91,7 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
       await flush();
     }
   };
+
   const addEntry = (type: bigint, data: Uint8Array): Promise<void> => {
     index += 1n;
     // raftpb.Entry
@@ -102,6 +105,7 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
       ]),
     );
   };
+
   return {
     append: (data) => addEntry(0n, data),
     promote: (memberId) => addEntry(1n, promotionOf(memberId)),

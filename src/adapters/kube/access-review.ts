@@ -44,6 +44,7 @@ export async function checkAccess(
     serviceAccount === undefined
       ? 'selfsubjectaccessreviews'
       : `namespaces/${namespace}/localsubjectaccessreviews`;
+
   const answer = await transport.exchange(
     {
       method: 'POST',

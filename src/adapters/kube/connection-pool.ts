@@ -31,6 +31,7 @@ export class ConnectionPool {
   constructor({ server, proxy }: ApiCredentials, tls: TlsIdentity, connections: number | null) {
     this.tls = tls;
     this.#server = new URL(server);
+
     const requestTls = {
       ...tls,
       ca:
@@ -41,6 +42,7 @@ export class ConnectionPool {
       keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS,
     };
     const connect = this.#tracking(buildConnector(requestTls));
+
     // Each request has its own timeouts.
     const options = {
       connections,

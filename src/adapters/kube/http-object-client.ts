@@ -46,6 +46,7 @@ export function createHttpObjectClient(
   ): Promise<Outcome<LiveObject<T>>> =>
     outcomeOf(await transport.exchange(requestOf(call), signal), liveObjectOf<T>);
   const manager = { fieldManager: options.fieldManager };
+
   const apply = <T extends KubeObject>(
     type: ResourceType<T>,
     object: KubeObject,
@@ -58,6 +59,7 @@ export function createHttpObjectClient(
     const call = { method: 'PATCH', contentType: 'application/apply-patch+yaml' } as const;
     return send({ ...call, path: pathOf(type, place, query), body: bodyOf(type, object) }, signal);
   };
+
   const creation = (
     type: ResourceType,
     object: KubeObject,
@@ -66,6 +68,7 @@ export function createHttpObjectClient(
     const path = pathOf(type, { namespace: object.metadata.namespace }, { ...manager, ...query });
     return { method: 'POST', path, body: bodyOf(type, object) };
   };
+
   return {
     read: (type, name, signal) => send({ method: 'GET', path: pathOf(type, name) }, signal),
     list: async <T extends KubeObject>(type: ResourceType<T>, query: PageQuery, signal: AbortSignal) => {

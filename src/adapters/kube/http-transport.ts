@@ -62,12 +62,14 @@ function createClient(credentials: ApiCredentials, connectionsMax: number | null
   const pools = new Set<ConnectionPool>();
   let current: ConnectionPool | undefined;
   let isClosed = false;
+
   const retire = (pool: ConnectionPool): void => {
     if (pool === current) {
       current = undefined;
       void pool.drain().then(() => pools.delete(pool));
     }
   };
+
   const send: Client['send'] = async (request, signal) => {
     if (isClosed) {
       throw new Error('the client is closed');
@@ -78,6 +80,7 @@ function createClient(credentials: ApiCredentials, connectionsMax: number | null
     current ??= new ConnectionPool(credentials, request.tls, connectionsMax);
     const pool = current;
     pools.add(pool);
+
     const mayRepeat = request.method === 'GET' && pool.hasAnswered;
     try {
       // undici reports an abort only after it has a connection for the request.
@@ -91,6 +94,7 @@ function createClient(credentials: ApiCredentials, connectionsMax: number | null
       return send(request, signal);
     }
   };
+
   return {
     send,
     close: async () => {

@@ -57,6 +57,7 @@ export function cacheCredentials<Config>(options: CacheOptions<Config>): ApiCred
   let config: Config | undefined;
   let loadedAtMs = Number.NEGATIVE_INFINITY;
   let latest: Reading | undefined;
+
   const start = (): Reading => {
     const reading: Reading = { credentials: read(), untilMs: nowMs() + READ_MS_MAX };
     reading.credentials.then(
@@ -70,6 +71,7 @@ export function cacheCredentials<Config>(options: CacheOptions<Config>): ApiCred
     );
     return reading;
   };
+
   const read = async (): Promise<Credentials> => {
     if (config === undefined) {
       config = load();
@@ -77,6 +79,7 @@ export function cacheCredentials<Config>(options: CacheOptions<Config>): ApiCred
     }
     return readCredentials(config);
   };
+
   return (after, signal) => {
     if (after === 'refusal' && nowMs() - loadedAtMs >= RELOAD_INTERVAL_MS) {
       config = undefined;

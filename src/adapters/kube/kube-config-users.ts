@@ -42,11 +42,13 @@ export function credentialsReader(source: KubeConfigSource): () => Promise<Crede
     ? withTokenFile(context, fields.tokenFile)
     : { name: context.user.name };
   const usesOidc = user.authProvider?.name === 'oidc';
+
   const config = new KubeConfig();
   // Without a proxy and with an https URL, the library does not try to set up connections of its own.
   const { proxyUrl: _, ...cluster } = { ...context.cluster, server: 'https://unused' };
   config.loadFromClusterAndUser(cluster, usesOidc ? { ...user, authProvider: undefined } : user);
   const runPlugin = exec ? pluginRunner(context) : undefined;
+
   return async () => {
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
@@ -129,6 +131,7 @@ function pluginRunner(context: Context): (options: RequestOptions) => Promise<vo
     name: 'KUBERNETES_EXEC_INFO',
     value: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
   };
+
   const exec = {
     command: command.includes(sep) ? resolve(context.userEntry.directory, command) : command,
     args: args ?? [],
@@ -143,6 +146,7 @@ function pluginRunner(context: Context): (options: RequestOptions) => Promise<vo
     return child;
   };
   const plugin: ExecAuth = Object.assign<ExecAuth, object>(new ExecAuth(), { execFn });
+
   return (options) =>
     plugin.applyAuthentication({ name: context.name, exec }, options).catch((error: unknown) => {
       const hint = errorCode(error) === 'ENOENT' && installHint ? `; ${installHint.trim()}` : '';

@@ -22,12 +22,14 @@ export async function* readWatch(
   const idle = new AbortController();
   const either = AbortSignal.any([signal, idle.signal]);
   const timer = setTimeout(() => idle.abort(), silenceMsMax);
+
   try {
     const stream = await transport.stream(request, either);
     if (stream.kind !== 'streaming') {
       yield { kind: 'ended', how: endOf(outcomeOf<never>(stream, () => undefined)) };
       return;
     }
+
     timer.refresh();
     yield { kind: 'opened' };
     const splitter = createLineSplitter(LINE_BYTES_MAX);
@@ -46,6 +48,7 @@ export async function* readWatch(
         }
       }
     }
+
     // The server closes a watch between two lines, but a broken connection may end anywhere.
     yield splitter.isInsideLine()
       ? broken('the watch ended in the middle of an event')

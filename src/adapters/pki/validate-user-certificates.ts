@@ -90,6 +90,7 @@ function problemOf(provided: ProvidedPems, { hosts, usages, nowMs }: Requirement
   if (!isValidAt(facts, nowMs)) {
     return `The certificate in ${certificateFrom} is valid only ${validityText(facts)}. ${remedies.certificate}`;
   }
+
   if (ca === '') {
     return `${caFrom} has no certificate in ca.crt. ${remedies.ca}`;
   }
@@ -99,6 +100,7 @@ function problemOf(provided: ProvidedPems, { hosts, usages, nowMs }: Requirement
   if (!chainsTo(validCertificatesIn(certificate, nowMs), validCertificatesIn(ca, nowMs))) {
     return `The certificate in ${certificateFrom} was signed by a CA that has expired. ${remedies.ca}`;
   }
+
   const missingUsages = usages.filter((usage) => facts.usages.length > 0 && !facts.usages.includes(usage));
   if (missingUsages.length > 0) {
     return `The certificate in ${certificateFrom} does not allow ${missingUsages.join(' and ')} authentication, which members need. Reissue it for both server and client authentication.`;

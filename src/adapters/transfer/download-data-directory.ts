@@ -49,6 +49,7 @@ export async function downloadDataDirectory(
 ): Promise<string | undefined> {
   // Delete anything left by an interrupted download, because it uses space that this download needs.
   await rm(directory, { recursive: true, force: true });
+
   const list = await readResponseText(LIST_BYTES_MAX, await sendRequest(source, 'list', options, signal));
   const digest = createHash('sha256').update(list).digest('hex');
   if (digest !== (source.listSha256 ?? digest)) {
@@ -61,6 +62,7 @@ export async function downloadDataDirectory(
   if (why !== undefined) {
     return why;
   }
+
   const directories = new Set(files.map(({ path }) => join(directory, dirname(path))));
   for (const each of directories) {
     await mkdir(each, { recursive: true, mode: DIRECTORY_MODE });
@@ -73,6 +75,7 @@ export async function downloadDataDirectory(
       signal,
     );
   }
+
   for (const each of [...directories, join(directory, 'member'), directory]) {
     await flushDirectory(each);
   }
@@ -127,6 +130,7 @@ async function fetchFile(
   const hash = createHash('sha256');
   const file = await open(join(directory, path), 'wx', FILE_MODE);
   let count = 0;
+
   try {
     for await (const chunk of body) {
       signal.throwIfAborted();
@@ -143,6 +147,7 @@ async function fetchFile(
   } finally {
     await file.close();
   }
+
   if (count !== bytes || hash.digest('hex') !== sha256) {
     throw new Error(
       `the downloaded file ${path} does not match its size or checksum in the file list from the sender (received ${count} of ${bytes} bytes)`,

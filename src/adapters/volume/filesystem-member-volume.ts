@@ -62,6 +62,7 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
     return walBacklog === undefined ? space : { ...space, walBacklog };
   };
   const copies = createQuarantineLister(join(root, QUARANTINE));
+
   return {
     read: (signal) => readVolume(root, markerPath, copies, measure, signal),
     measure: () => measure().catch(() => undefined),

@@ -48,6 +48,7 @@ export function decide(view: MemberView): Decision {
   if (stop !== undefined) {
     return stop;
   }
+
   if (etcd.kind === 'running') {
     return decideWhileEtcdRuns(view, etcd);
   }
@@ -74,6 +75,7 @@ export function decide(view: MemberView): Decision {
   if (etcd.kind === 'starting') {
     return decideStarting(view, etcd);
   }
+
   return (
     waitIfSuperseded(view) ??
     waitIfPortTaken(etcd) ??
@@ -193,6 +195,7 @@ function decideEmpty(view: MemberView): Decision {
       `Cannot determine whether this cluster was already created: the volume is empty, and ${why}. etcd is not started until the formation record (ConfigMap ${view.self.names.cluster}-formation) can be read.`,
     );
   }
+
   const { record, resourceVersion } = view.record.value;
   if (record.phase === 'Blocked') {
     return wait('gated', 'FormationBlocked', record.message);
@@ -201,6 +204,7 @@ function decideEmpty(view: MemberView): Decision {
   if (first !== undefined) {
     return first;
   }
+
   if (!view.intent.known) {
     return wait(
       'gated',
@@ -221,6 +225,7 @@ function decideEmpty(view: MemberView): Decision {
       `This Pod (ordinal ${view.self.ordinal}) does not join, because ${view.intent.value.statefulSetDeleting ? 'the StatefulSet is being deleted' : `the cluster is scaled to ${view.intent.value.replicas}`}.`,
     );
   }
+
   const marker = markerOf(view);
   if (marker === undefined) {
     return initializeVolumeForJoin(view, record) ?? initializeVolume(view);

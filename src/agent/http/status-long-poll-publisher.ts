@@ -166,6 +166,7 @@ function statusOf(
   const room = reportedFreeSpace(view);
   const etcd = etcdStatusOf(view, view.self);
   const data = dataOf(view);
+
   return {
     ...identityOf(view.self),
     certificates: before.certificates,

@@ -173,6 +173,7 @@ async function handleRequest(
   request.resume();
   const disconnected = new AbortController();
   response.once('close', () => disconnected.abort());
+
   const url = URL.parse(request.url ?? '/', 'http://agent');
   if (url?.pathname.startsWith(DATA_PATH) === true && routes.has('/status') && deps.heldData !== undefined) {
     await deps.heldData.answer(url.pathname.slice(DATA_PATH.length - 1), response);
@@ -187,6 +188,7 @@ async function handleRequest(
           url,
           AbortSignal.any([deps.signal, disconnected.signal]),
         );
+
   if (response.destroyed) {
     return;
   }
@@ -195,6 +197,7 @@ async function handleRequest(
     response.end(reply.body);
     return;
   }
+
   response.write(reply.body);
   for await (const line of reply.rest) {
     if (response.writableLength > UNREAD_BYTES_MAX) {

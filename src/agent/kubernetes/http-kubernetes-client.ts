@@ -82,6 +82,7 @@ export function createHttpKubernetesClient(options: HttpClusterApiOptions): Kube
   const recordPath = `${base}/configmaps/${options.recordConfigMap}`;
   const call = createApiCaller(options);
   const now = (): number => options.clock.nowMs();
+
   return {
     readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setPath, signal), now()),
     readRecord: async (signal) => parseRecord(await call('GET', recordPath, signal), now()),

@@ -64,11 +64,13 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
     handedOver: false,
     leavingSinceMs: null,
   };
+
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * 2, POLL_MS_MAX)) {
     const askedAtMs = deps.clock.nowMs();
     const view = await buildLeaveView(deps, state, bounded);
     state = { ...state, intent: view.intent, isNamespaceDeleting: view.isNamespaceDeleting === true };
     const verdict = deps.rules.decideLeave(view);
+
     if (deps.rules.isOutdated(askedAtMs, deps.clock.nowMs())) {
       deps.logger.warn(
         { verdict: verdict.kind },
@@ -81,6 +83,7 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
       deps.logger.info({ verdict: verdict.kind, reason: verdict.reason }, verdict.message);
       lastReport = report;
     }
+
     switch (verdict.kind) {
       case 'stay':
         return verdict;

@@ -91,6 +91,7 @@ async function queryAgent(
   if (report.kind === 'silent') {
     return report;
   }
+
   const { decision, hasData, data, etcd, room, diskPace, copiedAtIndex, verifiedAtIndex } = report.status;
   const leaderId = etcdIdOfHex(etcd.leaderId ?? '');
   const runsCluster = etcdIdOfHex(etcd.clusterId ?? '');

@@ -123,6 +123,7 @@ function querySource(
   if (migration === undefined || ordinals.includes(deps.ordinal)) {
     return [];
   }
+
   return trustedSourceUrls(migration).map(async (clientUrl) => {
     const rejected = (why: string): MemberAnswer => ({
       ordinal: -1,
@@ -135,6 +136,7 @@ function querySource(
     if (read?.kind === 'unknown') {
       return rejected(read.why);
     }
+
     const answer = await queryMember(deps, -1, clientUrl, signal);
     const { revision } = answer.status ?? {};
     if (revision === undefined) {
@@ -143,6 +145,7 @@ function querySource(
     if (revision >= migration.revision || migration.lost !== undefined) {
       return answer;
     }
+
     const why = `${clientUrl} is at revision ${revision}, but the source had reached ${migration.revision}`;
     // A lagging member can report an earlier revision until a linearizable read has passed.
     const again = isTrusted(answer.list, query)
@@ -199,6 +202,7 @@ async function localReport(
       return { peerUrl, answer: await deps.peers.localMembers(peerUrl, signal) };
     }),
   );
+
   let foreign: VotersReport | undefined;
   for (const { peerUrl, answer } of lists) {
     if (answer.kind === 'unknown') {

@@ -67,6 +67,7 @@ export class RootPasswordSync {
     if (desired === undefined || desired.setupJob === '' || desired.security === 'none') {
       return;
     }
+
     const synced = authSyncedValue(led.clusterId, desired);
     const password = await this.#readPassword(
       desired,
@@ -78,6 +79,7 @@ export class RootPasswordSync {
     if (password === undefined && connection?.metadata.annotations?.[AUTH_SYNCED_ANNOTATION] === synced) {
       return;
     }
+
     const publish = async (annotations?: Readonly<Record<string, string>>): Promise<void> => {
       if (copy?.metadata.labels?.[CLUSTER_LABEL] === cluster && password !== undefined) {
         const retired = publishedPasswordOf(connection, desired);
@@ -89,6 +91,7 @@ export class RootPasswordSync {
         signal,
       );
     };
+
     await this.#syncEtcd(led, password, { readAtMs, beforeEnabling: publish }, signal);
     await publish({ [AUTH_SYNCED_ANNOTATION]: synced });
   }
@@ -167,6 +170,7 @@ export class RootPasswordSync {
         ? { kind: 'unknown', why: 'the password was read too long ago' }
         : auth.change(url, each, secret, scope);
     };
+
     this.#cache = this.#cache.clusterId === clusterId ? this.#cache : new AuthCache(clusterId);
     const outcome = await syncAuth(
       {
@@ -180,6 +184,7 @@ export class RootPasswordSync {
       },
       signal,
     );
+
     if (outcome.kind === 'on' && outcome.rootHasNoPassword) {
       throw new Error('root was created without a password, and etcd cannot add one');
     }

@@ -38,6 +38,7 @@ export function cronRules<Spec>(
 ): readonly Rule<Spec>[] {
   const rule = ruleFactoryFor(`spec.${name}`, lineIn);
   const { shape, fiveFields, values, never } = CRON_PATTERNS;
+
   return [
     rule({
       name: `${id}-has-five-fields`,

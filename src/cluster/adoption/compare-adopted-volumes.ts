@@ -34,12 +34,14 @@ export function compareVolumes(volumes: readonly FoundVolume[]): Comparison {
   if (only !== undefined && volumes.length === 1 && only.data.foreignPeers === undefined) {
     return { kind: 'agree', newest: only, former: [], needsRebuild: false };
   }
+
   const newest = newestOf(volumes);
   const end = newest?.last;
   const unread = volumes.filter(({ last, data }) => !isRead(last) || data.members === undefined);
   if (newest === undefined || !isRead(end) || unread.length > 0) {
     return undecided(`the raft log or the member list of ${namesOf(unread)} has not been read`);
   }
+
   const { members = [] } = newest.data;
   const current = volumes.filter(({ data }) => members.includes(data.memberId));
   const former = volumes.filter((each) => !current.includes(each));
@@ -51,6 +53,7 @@ export function compareVolumes(volumes: readonly FoundVolume[]): Comparison {
       `the member list of ${namesOf(disagreeing)} differs from the list of ${newest.name}, as it does after a forced recovery`,
     );
   }
+
   const ahead = volumes.filter(
     ({ last, data }) =>
       riskOfDiscarding(last, end) !== undefined ||
@@ -59,6 +62,7 @@ export function compareVolumes(volumes: readonly FoundVolume[]): Comparison {
   if (ahead.length > 0) {
     return undecided(`${namesOf(ahead)} may have writes that ${newest.name} lacks`);
   }
+
   const needsRebuild = current.some(({ data }) => data.foreignPeers !== undefined);
   // The missing member may have continued alone after a forced recovery, which leaves no trace on the other volumes.
   const missing = members.filter((id) => !current.some(({ data }) => data.memberId === id));

@@ -42,6 +42,7 @@ export function surveyVolumes(observed: ObservedCluster): Survey {
   ]);
   let seenEmpty = 0;
   let isComplete = ordinals.size > 0;
+
   for (const ordinal of ordinals) {
     const name = podNameOf(observed.cluster.metadata.name, ordinal);
     const pod = observed.pods.find((each) => each.ordinal === ordinal);
@@ -58,6 +59,7 @@ export function surveyVolumes(observed: ObservedCluster): Survey {
       seenEmpty += Number(status.isEmpty === true);
     }
   }
+
   const text = [
     ...found.map(
       ({ name, data }) => `${name} has the data of member ${data.memberId} in cluster ${data.clusterId}.`,
@@ -70,6 +72,7 @@ export function surveyVolumes(observed: ObservedCluster): Survey {
       'have not reported their volume contents yet',
     ),
   ].join(' ');
+
   return {
     found,
     unreported,

@@ -23,6 +23,7 @@ export function confirmedMembersOf(observed: ObservedCluster): readonly Confirme
   if (new Set(keys).size !== 1) {
     return undefined;
   }
+
   const { name: cluster, namespace } = observed.cluster.metadata;
   const ownHosts = `.${objectNamesOf(cluster).peerService}.${namespace}.svc.`;
   return lists[0]?.map((member) => {

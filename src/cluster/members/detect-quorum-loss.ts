@@ -117,6 +117,7 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   const { record } = observed;
   const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
   const applied = record.kind === 'present' ? record.applied : undefined;
+
   return observed.pods.flatMap((pod) => {
     const status = pod.deleting ? undefined : freshStatus(observed, pod);
     if (
@@ -127,6 +128,7 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
     ) {
       return [];
     }
+
     const walEnd = logEndOf(status.lastEntry);
     const inDatabase = raftNumber(status.rolledBackFrom ?? '');
     const from = rolledBackFrom(applied, status.data, walEnd) ?? inDatabase;
@@ -135,6 +137,7 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
       inDatabase !== undefined && walEnd && 'index' in walEnd
         ? { term: raftNumber(status.databaseTerm ?? '') ?? walEnd.term, index: inDatabase }
         : walEnd;
+
     return {
       name: pod.name,
       ordinal: pod.ordinal,

@@ -63,10 +63,12 @@ export async function storeDocument<K extends Kind>(
       throw error;
     }
   });
+
   const content = update(newest?.content);
   if (newest?.name === own.at(-1)?.name && JSON.stringify(newest?.content) === JSON.stringify(content)) {
     return content;
   }
+
   const bytes = Buffer.from(JSON.stringify({ format: FORMAT, [kind]: content }));
   if (bytes.length > BYTES_MAX - ENCRYPTION_BYTES_MAX) {
     throw new Error(
@@ -79,6 +81,7 @@ export async function storeDocument<K extends Kind>(
     : store.write(`${stem}.json`, streamOf([bytes]), signal);
   // The archive and a backup Job can notice the same change.
   await written.catch(ignoring('STORE_OBJECT_EXISTS'));
+
   for (const { name } of own.slice(0, 1 - DOCUMENTS_KEPT).slice(-DOCUMENTS_KEPT)) {
     // An object lock can protect old documents.
     await store.remove(name, signal).catch(() => undefined);

@@ -47,6 +47,7 @@ export async function runBackupJob(
   const run = await beginRun(status.api, config, environment[JOB_VARIABLE] ?? '', signal);
   const writer = status.writerOf(run, STATUS_OWNERS.backup);
   const start = { startTime: timestampOf(Date.now()), observedGeneration: run.generation };
+
   const cache: ManifestCache = new Map();
   await using cleanUps = new AsyncDisposableStack();
   let opened: OpenedStore;
@@ -58,6 +59,7 @@ export async function runBackupJob(
     if (specError !== undefined && config.includesSecrets && config.schedule === null) {
       throw new Error(`failed to store the Secrets of the cluster: ${specError}`);
     }
+
     const earlier = await findEarlierResult(store, config, Date.now(), signal);
     const onProgress = (member: string, bytes: number): void =>
       writer.writeProgress(() => runningStatus(start, member, bytes), signal);
@@ -66,6 +68,7 @@ export async function runBackupJob(
       { ...opened, onProgress, isUnnamed: earlier !== undefined },
       signal,
     );
+
     logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
     const result = completedStatus(start, manifest, store.place, Date.now());
     await writer.writeResult(
@@ -76,6 +79,7 @@ export async function runBackupJob(
     await writer.writeResult(failedStatus(start, error), signal).catch(() => undefined);
     throw error;
   }
+
   if (config.schedule !== null) {
     const success = { lastSuccessfulTime: timestampOf(Date.now()) };
     await status.writerOf(config.backup, STATUS_OWNERS.backup).writeResult(success, signal);
@@ -128,6 +132,7 @@ export async function backUp(
   const { backup, schedule } = config;
   using cluster = await connectToEtcdCluster(config);
   let member = '';
+
   return await takeCatalogedBackup(
     {
       ...cluster,
@@ -193,6 +198,7 @@ async function beginRun(
   if (schedule === null) {
     return backup;
   }
+
   const { namespace } = backup;
   const name = runNameOf(job);
   const object: CustomObject<EtcdBackup> = {
@@ -209,6 +215,7 @@ async function beginRun(
     },
     spec: schedule.runSpec,
   };
+
   const created = await api.create(ETCD_BACKUP, object, signal);
   if (created.kind === 'done') {
     return referenceOf(created.value, namespace);

@@ -41,6 +41,7 @@ export async function storeSnapshot(
   const file = `${name}.db${compression === 'zstd' ? '.zst' : ''}${key === undefined ? '' : '.enc'}`;
   const plain = Promise.withResolvers<StreamDigest>();
   const scanner = new SnapshotRevisionScanner();
+
   let count = 0;
   const observed = observeStream(snapshot, (chunk) => {
     scanner.push(chunk);
@@ -51,6 +52,7 @@ export async function storeSnapshot(
   const packed = compression === 'zstd' ? compressStream(checked) : checked;
   const sealed = key === undefined ? packed : encryptStream(packed, key.bytes);
   const stored = await storeAndVerify(store, file, sealed, signal);
+
   const manifest: BackupManifest = {
     format: BACKUP_FORMAT,
     ...origin,
@@ -65,6 +67,7 @@ export async function storeSnapshot(
     compression,
     encryption: key === undefined ? null : cipherOf(key),
   };
+
   await storeAndVerify(store, `${name}.json`, streamOf([Buffer.from(formatManifest(manifest))]), signal);
   return manifest;
 }
@@ -105,6 +108,7 @@ export async function storeAndVerify(
     }
     return sent;
   }
+
   const readBack = await measureObject(store, name, signal);
   if (sent === undefined || !areSame(readBack, sent)) {
     await store.remove(name, signal);

@@ -65,6 +65,7 @@ export async function takeBackup(
     if (source === undefined) {
       break;
     }
+
     try {
       return await withAbortScope(signal, (scope, stop) =>
         backUpMember(deps, cluster, source, scope).finally(stop),
@@ -76,6 +77,7 @@ export async function takeBackup(
       failures.set(source.member.id, `from ${source.member.name}: ${errorText(error)}`);
     }
   }
+
   throw new NoMemberError(`failed to get a snapshot ${[...failures.values()].join('; and ')}`);
 }
 
@@ -88,12 +90,14 @@ async function backUpMember(
   deps.onMember?.(source);
   const { clientUrl, clusterId, status } = source;
   const timeline = (await deps.timelineOf?.(source)) ?? 1;
+
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);
   if (snapshot.kind === 'unknown') {
     throw new SnapshotInterruptedError(snapshot.why);
   }
   // The content of a snapshot is fixed once its first bytes arrive.
   const bytes = await afterFirstChunk(snapshot.value.bytes);
+
   const origin: SnapshotOrigin = {
     takenAt: new Date(deps.nowMs()).toISOString(),
     cluster: { ...identityOf(cluster, clusterId), ...(timeline === 1 ? {} : { timeline }) },

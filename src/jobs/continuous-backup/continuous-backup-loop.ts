@@ -96,6 +96,7 @@ export async function runContinuousBackupLoop(
   const { clock, random, onNotification } = deps;
   let failures = 0;
   let isCompacted = false;
+
   while (!signal.aborted) {
     try {
       const start = await findStart(deps, isCompacted, signal);
@@ -128,6 +129,7 @@ function followWithUpkeep(
 ): Promise<void> {
   const { cluster, onNotification } = deps;
   const onFailure = (why: string): void => onNotification({ kind: 'upkeep-failed', why });
+
   return withAbortScope(signal, async (scope, stop) => {
     const tidy = async (): Promise<RevisionHistory | undefined> => {
       const owner = { uid: cluster.uid, clusterId: member.clusterId, schedule: cluster.schedule ?? '' };
@@ -146,6 +148,7 @@ function followWithUpkeep(
         await madeSpace(deps, error, scope);
         throw error;
       });
+
     const upkeep = new ArchiveUpkeep(
       {
         ...deps,
@@ -159,6 +162,7 @@ function followWithUpkeep(
     );
     const store = async (segment: OpenSegment): Promise<void> =>
       upkeep.onStored(await storeSegment(deps, history, segment, signal), segment.bytes);
+
     const running = upkeep.run(scope);
     try {
       await watchEtcdChanges({ ...deps, store }, member.clientUrl, from + 1n, signal);

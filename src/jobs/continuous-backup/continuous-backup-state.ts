@@ -143,6 +143,7 @@ function archivingConditionOf({
       message: 'Waiting for an etcd member and the backup store to respond.',
     };
   }
+
   return gap === undefined
     ? { status: 'True', reason: 'Following', message: 'Changes are being stored continuously.' }
     : {

@@ -84,6 +84,7 @@ async function* readSegment(
       `${name} is encrypted with a key that was not provided; specify the Secret that contains the required key`,
     );
   }
+
   for (const each of keys) {
     const stored = content === undefined ? await store.read(name, signal) : streamOf(content);
     try {

@@ -56,6 +56,7 @@ export async function runContinuousBackupPod(
 ): Promise<void> {
   const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
+
   let state = NO_ARCHIVE;
   const server = createBoundedServer(
     SERVER_LIMITS,
@@ -63,6 +64,7 @@ export async function runContinuousBackupPod(
   ).listen(ARCHIVE_PORT);
   const stopped = new AbortController();
   const reporting = reportPeriodically(status.api, config, () => state, logger, stopped.signal);
+
   const onNotification = (notification: ArchiveNotification, opened?: OpenedStore): void => {
     state = applyArchiveNotification(state, notification);
     logNotification(logger, notification);
@@ -77,6 +79,7 @@ export async function runContinuousBackupPod(
         .catch(() => undefined);
     }
   };
+
   while (!signal.aborted) {
     try {
       await archiveUntilSecretsChange({ config, status, logger }, onNotification, signal);
@@ -85,6 +88,7 @@ export async function runContinuousBackupPod(
       await systemClock.pause(RETRY_MS, signal);
     }
   }
+
   stopped.abort();
   await reporting;
   server.close();
@@ -102,6 +106,7 @@ async function archiveUntilSecretsChange(
   const { config } = job;
   const secrets = readSecrets(config.secrets);
   await using opened = await openJobStore(config, secrets);
+
   const changed = new AbortController();
   const scope = AbortSignal.any([signal, changed.signal]);
   const syncing = new ClusterSync({ ...opened, ...job, signal: scope }).run();
@@ -111,12 +116,14 @@ async function archiveUntilSecretsChange(
       return syncing;
     },
   };
+
   using cluster = await connectToEtcdCluster(config);
   using _watch = setInterval(() => {
     if (haveSecretsChanged(config, secrets)) {
       changed.abort();
     }
   }, ARCHIVE_REPORT_MS);
+
   await runContinuousBackupLoop(
     {
       ...cluster,

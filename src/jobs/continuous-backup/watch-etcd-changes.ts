@@ -102,6 +102,7 @@ class Follower {
     const timer = (): Promise<undefined> => clock.pause(this.#remainingMs(), signal).then(() => undefined);
     let due = timer();
     let nextChange = stream.next();
+
     for (;;) {
       const next = await Promise.race([due, nextChange]);
       signal.throwIfAborted();
@@ -110,6 +111,7 @@ class Follower {
         due = timer();
         continue;
       }
+
       if (next.done === true) {
         throw new Error(`${this.#clientUrl} closed the watch`);
       }

@@ -109,6 +109,7 @@ export function storeSettingsOf(store: StoreConfig, secrets: Secrets): StoreSett
       const { bucket, region, endpoint, path = '', forcePathStyle = false, kmsKeyID } = store.s3;
       const { serverSideEncryption: algorithm = kmsKeyID === undefined ? undefined : 'aws:kms' } = store.s3;
       const { accessKey: accessKeyId, secretKey: secretAccessKey, sessionToken } = secrets;
+
       return {
         kind: 's3',
         bucket,

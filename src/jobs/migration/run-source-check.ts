@@ -51,6 +51,7 @@ export async function runSourceCheck(
   );
   const search = /^search\s+([^.\s]+)\.svc\.(\S+)/m.exec(await readFile('/etc/resolv.conf', 'utf8'));
   const [, namespace = 'default', clusterDomain = 'cluster.local'] = search ?? [];
+
   const resolver = await openResolver({ namespace, clusterDomain });
   const { identity, ...caEntries } = await memberIdentity(caFile);
   const credentials = await readSourceCredentials(SOURCE_PATH);
@@ -65,21 +66,25 @@ export async function runSourceCheck(
     maintenance: createEtcd3MaintenanceApi(clients, TIMEOUT_MS),
     peers: createPeerHttp(createHttpClient({ identity: () => identity, acceptsSelfSigned: hasPeerAutoTls })),
   };
+
   let report = await surveySource(deps, endpoints, () => true, signal);
   for (let attempt = 1; attempt < ATTEMPTS_MAX && hasProblem(report); attempt++) {
     report = await surveySource(deps, endpoints, () => true, signal);
   }
+
   const http = createHttpClient({ identity: () => credentials.material ?? identity });
   const metrics = await http.send({ url: `${endpoints[0]}/metrics`, timeoutMs: TIMEOUT_MS }, signal);
   const quota =
     metrics.kind === 'answered'
       ? /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics.body)?.[1]
       : undefined;
+
   const server = createServer((socket) => {
     logger.info({ connectionFrom: socket.remoteAddress }, 'peer port reached');
     socket.destroy();
   });
   await once(server.listen(PORTS.peer), 'listening');
+
   const result: SourceCheckResult = {
     report,
     clusterDomain,
@@ -113,12 +118,14 @@ async function memberIdentity(
   if (ca !== undefined && certificate !== undefined && key !== undefined) {
     return { identity: { certificate, key, ca } };
   }
+
   const found = findSourceCa(entries, caFile);
   if (ca === undefined || found === undefined) {
     throw new Error(
       `the CA Secret does not have both ${caFile} and the unencrypted private key of that CA. Specify a Secret that has both with --ca-secret, or a certificate for the new members (tls.crt and tls.key) with --certificate-secret`,
     );
   }
+
   // Without subject alternative names, etcd does not compare the certificate with the address of this Pod.
   const request = {
     commonName: ROOT,

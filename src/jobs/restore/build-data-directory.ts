@@ -75,6 +75,7 @@ export async function buildData(
     // A replay deletes the file within seconds, so flushing it would only occupy the disk.
     const isReplayed = (replay?.revision ?? 0n) > manifest.etcd.revision;
     await (isReplayed ? writeFile(file, bytes, { signal }) : writeDownload(bytes, file, signal));
+
     const { compactRevision } = await readDatabaseProgress(file);
     const revision = [scanner.revision ?? 0n, compactRevision].reduce(
       (a, b) => (a > b ? a : b),
@@ -85,6 +86,7 @@ export async function buildData(
         `the backup already contains revision ${revision}, which is after the requested revision ${replay.revision}; request revision ${revision} or later`,
       );
     }
+
     // The backup checked etcd's trailing hash, and the manifest's checksum has just shown that no byte has changed.
     const source = {
       title: manifest.stored.name,
@@ -118,6 +120,7 @@ export async function buildFromDatabase(
   const restore = (from: Pick<Database, 'file' | 'skipsHashCheck'>): Promise<void> =>
     restoreSnapshot(deps.etcdutl, { ...data, ...from, revision, dataDirectory: restored }, signal);
   const isLarge = (await stat(source.file)).size > quotaBytes * QUOTA_SHARE_MAX;
+
   let comparedRevision: bigint | undefined;
   if (revision > source.revision || isLarge || deps.alwaysRunsEtcd === true) {
     const copy = await WorkingCopy.of(deps, source, join(folder, 'replay'), signal);
@@ -127,6 +130,7 @@ export async function buildFromDatabase(
     await restore(source);
     comparedRevision = await compareHash(deps.hasher, source, signal);
   }
+
   const { size } = await stat(databaseOf(restored));
   if (size >= quotaBytes && !toleratesExcess) {
     const [needed, quota] = [Math.ceil(size / 2 ** 20), Math.floor(quotaBytes / 2 ** 20)];

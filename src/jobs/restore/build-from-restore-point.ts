@@ -63,6 +63,7 @@ export async function buildFromRestorePoint(
   if (pick.kind === 'named') {
     return buildNamed(deps, { ...pick, name: pinned?.snapshot ?? pick.name }, options, workFolder, signal);
   }
+
   const { history, revision, isExact, routes, remark } = await chooseSnapshotAndChanges(
     deps,
     pick,
@@ -72,13 +73,16 @@ export async function buildFromRestorePoint(
   const snapshot = routes[0]?.snapshot.manifest.stored.name ?? '';
   const selection = pinned ?? { history: history.id, snapshot, revision: Number(revision) };
   await deps.onSelected?.(selection);
+
   const revisionFloor = await revisionFloorOf(deps, snapshot, options, signal);
   const floored = { ...options, revisionFloor };
+
   const errors: unknown[] = [];
   for (const { snapshot: base, segments } of routes) {
     const { manifest } = base;
     const changesAfter = (from: bigint) => readChanges(deps, history.clusterId, segments, from, signal);
     const replay = isExact || segments.length > 0 ? { revision, changesAfter, batchBytes } : undefined;
+
     try {
       const built = await buildData(deps, manifest, floored, workFolder, signal, replay);
       const fallback = errors
@@ -146,9 +150,11 @@ async function buildNamed(
     }
     return { rules, error };
   });
+
   const revisionFloor = await revisionFloorOf(deps, pick.name, options, signal);
   const floored = { ...options, revisionFloor };
   const common = { revisionFloor, remarks: [] };
+
   if ('rules' in manifest) {
     const bytes = await store.read(pick.name, signal).catch((error: unknown) => {
       throw errorCode(manifest.error) === 'BACKUP_MISSING' ? manifest.error : error;
@@ -158,6 +164,7 @@ async function buildNamed(
     const selection = await confirmSelection(deps, { snapshot: pick.name, revision: Number(revision) });
     return { ...common, manifest: undefined, revision, comparedRevision: undefined, selection };
   }
+
   const history = historyIdOf(manifest.cluster);
   if (pick.history !== undefined && pick.history.toLowerCase() !== history) {
     throw new NoBackupError(

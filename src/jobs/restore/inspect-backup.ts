@@ -97,6 +97,7 @@ async function findNewest(
     ) {
       throw error;
     }
+
     const { histories } = await readCatalog(deps.store, pick.folder, signal);
     const history = selectHistory(histories, {
       ...pick,
@@ -108,6 +109,7 @@ async function findNewest(
     if (untilRevision === 0) {
       throw error;
     }
+
     const found = await findNewest(deps, { ...pick, history: history.id, untilRevision }, signal);
     const gap = `Objects after revision ${untilRevision} are missing or damaged, so later writes cannot be restored. If the bucket is a replica, they may still arrive.`;
     return found && { ...found, hasGap: true, remarks: [...found.remarks, gap] };

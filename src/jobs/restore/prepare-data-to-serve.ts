@@ -94,6 +94,7 @@ async function build(
   const workFolder = join(WORK_PATH, 'fetched');
   const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
   const { pick, snapshot, pinned, targetFolder } = config;
+
   if (pick.kind === 'survivor') {
     const { url, maxLearners } = pick;
     const copyData = async (folder: string): Promise<void> => {
@@ -118,6 +119,7 @@ async function build(
     const revision = await buildFromSnapshotFile(programs, file, data, workFolder, signal);
     return { ...withoutBackup, revision };
   }
+
   await using opened = await openRestoreStore(config);
   const hasher = hasherOf(etcdutl, data.version);
   const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder };

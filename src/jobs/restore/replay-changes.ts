@@ -56,6 +56,7 @@ export async function replayChanges(
     baseBytes * GROWTH_FACTOR_MAX + GROWTH_BYTES_MAX,
     start.quotaBytes * QUOTA_SHARE_MAX,
   );
+
   const batches = batchesOf(copy, start, replay, bytesMax - baseBytes, signal);
   let compared: bigint | undefined;
   let next = batches.next();
@@ -74,6 +75,7 @@ export async function replayChanges(
   } finally {
     await batches.return();
   }
+
   if ((await copy.bytes()) > bytesMax) {
     await copy.shrink(replay.revision);
   }
@@ -95,6 +97,7 @@ async function* batchesOf(
   const changes = changesAfter(start.revision)[Symbol.asyncIterator]();
   let { compactRevision } = await readDatabaseProgress(copy.file);
   let [reached, hash, bytes] = [start.revision, start.hash, 0];
+
   const compact = async (append: Append, to: bigint): Promise<void> => {
     if (to > compactRevision) {
       compactRevision = to;
@@ -104,6 +107,7 @@ async function* batchesOf(
   // A hash depends on the compaction revision, so the copy must be able to reach the same one.
   const comparable = (each: HashKv | undefined) =>
     each !== undefined && each.compactRevision >= compactRevision ? each : undefined;
+
   const fill = async (append: Append): Promise<void> => {
     await compact(append, bytes > Math.max(0, spareBytes) ? reached : -1n);
     for (const end = bytes + batchBytes; bytes < end && reached < revision; ) {
@@ -121,6 +125,7 @@ async function* batchesOf(
     hash = comparable(hash);
     await compact(append, hash?.compactRevision ?? -1n);
   };
+
   try {
     do {
       const batch = await copy.prepare(fill);

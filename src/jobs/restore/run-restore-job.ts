@@ -65,6 +65,7 @@ export async function runRestoreJob(
     const writer = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger });
     return writer.writeResult(status, signal);
   };
+
   try {
     if (config.stage === 'inspect') {
       await report({ job: INSPECTING });
@@ -74,9 +75,11 @@ export async function runRestoreJob(
       await report(inspected, 'quorate-inspect');
       return;
     }
+
     const before = await report({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING });
     const pinned = config.pinned ?? before?.selection;
     const identity = config.isSecure && !config.stage ? await readAgentIdentity('agent') : undefined;
+
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(
       { ...config, ...(pinned && { pinned }) },
@@ -86,6 +89,7 @@ export async function runRestoreJob(
       signal,
     );
     const job = { reason: 'DataReady', message: await summaryOf(config, copy, signal) };
+
     if (config.rehearsedSinceMs !== undefined) {
       const { dataAgeSeconds } = before?.backup ?? {};
       const durationSeconds = Math.max(0, Math.round((Date.now() - config.rehearsedSinceMs) / 1_000));
@@ -96,12 +100,14 @@ export async function runRestoreJob(
     if (config.takeoverTime !== undefined) {
       await takeOver(config, copy, config.takeoverTime, signal);
     }
+
     using served = await serve(config, copy, identity, environment);
     logger.info(
       { backup: copy.manifest?.stored.name, url: served.data.url, bytes: served.data.bytes },
       'data ready',
     );
     await report({ job, data: served.data });
+
     signal.throwIfAborted();
     await once(signal, 'abort');
   } catch (error) {
@@ -204,6 +210,7 @@ async function readBackupForCluster(
   await using opened = await openRestoreStore(config);
   const isRehearsal = config.rehearsedSinceMs !== undefined;
   const readAtMs = Date.now();
+
   const found =
     pick.kind === 'named' || pick.kind === 'newest'
       ? await inspectBackup({ ...opened, toleratesGaps: isRehearsal }, pick, signal)
@@ -215,6 +222,7 @@ async function readBackupForCluster(
       'the backup has no Secrets that the encryption key can read; only an EtcdBackup with includeSecrets stores them',
     );
   }
+
   if (config.takeoverTime !== undefined) {
     if (found?.folder === undefined) {
       throw new TakeoverError(
@@ -227,6 +235,7 @@ async function readBackupForCluster(
       signal,
     );
   }
+
   const remarks = [
     ...(found?.remarks ?? []),
     ...(clusterSpec ? [] : ['No spec is stored with this backup.']),

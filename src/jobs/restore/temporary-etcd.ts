@@ -136,6 +136,7 @@ export function startEtcd(
       stdio: ['ignore', 'ignore', 'inherit'],
     },
   );
+
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   signal.addEventListener('abort', kill, { once: true });
@@ -145,6 +146,7 @@ export function startEtcd(
   });
   // `stop` reports this error.
   closed.catch(() => undefined);
+
   let isStopped = false;
   const { promise: failed, reject } = Promise.withResolvers<never>();
   failed.catch(() => undefined);
@@ -157,6 +159,7 @@ export function startEtcd(
       );
     }
   });
+
   return {
     failed,
     stop: async () => {

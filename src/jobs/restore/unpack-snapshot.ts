@@ -45,6 +45,7 @@ export async function unpackSnapshot(bytes: ByteStream, target: Target, signal: 
     await rename(packed, target.file);
     return;
   }
+
   const isPacked = format !== 'unknown' && format !== 'empty';
   if (isPacked) {
     await writeLimited(UNPACKERS[format](packed, target.title), target, signal).catch((error: unknown) => {
@@ -58,6 +59,7 @@ export async function unpackSnapshot(bytes: ByteStream, target: Target, signal: 
     });
     await rm(packed);
   }
+
   const content = isPacked ? await formatOf(createReadStream(target.file)) : format;
   const what = isPacked ? `the content of the ${format} file ${target.title}` : target.title;
   if (content === 'empty') {
@@ -121,6 +123,7 @@ async function* unpackZip(path: string, title: string): AsyncGenerator<Uint8Arra
         emptyName ??= name;
       }
     }
+
     const [only, ...others] = databases;
     if (only === undefined && emptyName !== undefined) {
       const quoted = JSON.stringify(emptyName.slice(0, NAME_CHARS_MAX));
@@ -135,6 +138,7 @@ async function* unpackZip(path: string, title: string): AsyncGenerator<Uint8Arra
         `the zip file ${title} must contain exactly one etcd snapshot among at most ${ZIP_ENTRIES_MAX} files, but ${databases.length} were found; extract the snapshot to restore`,
       );
     }
+
     yield* await zip.openReadStreamPromise(only);
   } finally {
     zip.close();

@@ -45,6 +45,7 @@ export async function runRestoreTest(
   const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   const before = await readBackupStatus(status.api, config.backup, signal);
+
   const report = (
     conditionStatus: Condition['status'],
     problem: BackupProblem,
@@ -59,6 +60,7 @@ export async function runRestoreTest(
     const fields = { conditions, ...(lastVerifiedTime === undefined ? {} : { lastVerifiedTime }) };
     return status.writerOf(config.backup, STATUS_OWNERS.drill).writeResult(fields, signal);
   };
+
   try {
     const { status: verdict, ...result } = verdictOf(await testRestore(config, before, signal));
     logger.info(result.message);
@@ -146,6 +148,7 @@ export async function verifyBackup(
   if (version === undefined) {
     throw new RestoreTestFailedError(`"${etcdVersion}" is not an etcd version`);
   }
+
   const [client, peer] = [await findFreePort(), await findFreePort()];
   const [clientUrl, peerUrl] = [`http://${HOST}:${client}`, `http://${HOST}:${peer}`];
   const dataDirectory = join(workFolder, 'data');
@@ -160,6 +163,7 @@ export async function verifyBackup(
     // A cluster that has outgrown its volumes keeps its earlier quota.
     toleratesExcess: true,
   };
+
   const { etcdutl } = programs;
   const deps = {
     store,
@@ -173,6 +177,7 @@ export async function verifyBackup(
   if (built.dispute !== undefined) {
     throw new RestoreTestFailedError(built.dispute);
   }
+
   const flags = {
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
@@ -180,6 +185,7 @@ export async function verifyBackup(
   };
   const etcd = startEtcd(programs.etcd, dataDirectory, flags, signal);
   const http = createHttpClient();
+
   try {
     const why = await Promise.race([waitUntilEtcdServes(http, clock, clientUrl, signal), etcd.failed]);
     if (why !== undefined) {

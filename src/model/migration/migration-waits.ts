@@ -101,6 +101,7 @@ export function retiringWait(facts: MigrationFacts): MigrationWait {
     message,
     ...more,
   });
+
   const source = sourceIn(listed ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const next = source.at(-1);
   if (next === undefined) {
@@ -108,6 +109,7 @@ export function retiringWait(facts: MigrationFacts): MigrationWait {
       `${UNCONFIRMED} If you stopped several members of the source at once, start them again on their data.`,
     );
   }
+
   const silent = silentIn(source);
   const stopped = silent.find(({ name }) => released.includes(name));
   if (stopped !== undefined) {
@@ -126,12 +128,14 @@ export function retiringWait(facts: MigrationFacts): MigrationWait {
       },
     );
   }
+
   const unhealthy = firstNonVoter(facts);
   if (unhealthy !== undefined) {
     return wait(
       `Waiting for ${unhealthy.name} to serve. Do not stop a member of the source until then. ${unhealthy.report}`,
     );
   }
+
   if (isDeleting) {
     return wait(`The source still has these members: ${source.map(({ name }) => name).join(', ')}.`);
   }

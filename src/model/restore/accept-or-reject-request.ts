@@ -108,6 +108,7 @@ function checkTarget(
     const message = `Another cluster has taken over from ${name}. Nothing was changed. To fail back, delete ${name}, and restore into a new cluster with takeOver. To keep using ${name}, run the command in its condition Superseded first.`;
     return { reason: 'ClusterSuperseded', message, isFinal: true };
   }
+
   if (formation.phase !== 'Formed') {
     return { reason: 'ClusterForming', message: `Waiting for ${name} to form before its data is replaced.` };
   }

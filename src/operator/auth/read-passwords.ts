@@ -39,8 +39,10 @@ export async function readPasswords(
     passwordSecret === undefined ? [] : { user, secret: passwordSecret.name, key: PASSWORD_KEY },
   );
   const references = ofRoot === undefined ? ofUsers : [ofRoot, ...ofUsers];
+
   const names = new Set(references.map(({ secret }) => secret));
   const secretsByName = await readAll(secrets, cluster.namespace, names, signal);
+
   const byUser = new Map<string, string>();
   const problems: PasswordProblem[] = [];
   for (const { user, secret, key } of references) {
@@ -51,6 +53,7 @@ export async function readPasswords(
       problems.push({ ...found, user });
     }
   }
+
   if (rootPasswordSecret === undefined && cluster.auth.keepRootPassword !== true) {
     byUser.set(ROOT, await ensureRootPassword(secrets, cluster, signal));
   }

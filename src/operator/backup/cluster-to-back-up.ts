@@ -25,9 +25,11 @@ export function clusterToBackUp(
   if (record?.record.phase !== 'Formed' || record.migration?.state === 'Aborted' || version === undefined) {
     return undefined;
   }
+
   const { namespace } = observed;
   const spec = specForVersion(cluster.spec, version, statefulSet.templateImage);
   const resolved = resolveSpec({ name, namespace, uid, spec }, settings, 'plain');
+
   const migration = migrationInEffect(record);
   const hasSource = migration !== undefined && trustedSourceUrls(migration).length > 0;
   return 'reason' in resolved

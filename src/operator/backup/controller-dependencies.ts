@@ -64,6 +64,7 @@ export async function writeStatus(
     valueOrRetry(`the status of EtcdBackup ${name}`, outcome);
     return;
   }
+
   for (const { type, status: conditionStatus, reason, message } of status.conditions ?? []) {
     const before = findCondition(backup.status, type);
     const isProblem =

@@ -35,6 +35,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
   const source = { reader, namespaces, clock, random };
   const spread = new CronSpread((key) => queue.add(key));
   const { deps, forget, reconcile } = createReconciler(options, spread);
+
   const watch = <T extends OfCluster>(
     type: ResourceType,
     transform: (object: LiveObject) => T,
@@ -52,6 +53,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
       }
     }
   };
+
   const backups = watch(ETCD_BACKUP, readBackup, undefined, (change, backup) => {
     if ('old' in change && change.old.value.uid !== ('now' in change ? change.now.value.uid : undefined)) {
       forget(change.old.value);
@@ -68,6 +70,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
     cleanupQueue.add(key);
     enqueue(clusterKeyOf(pod));
   });
+
   const work = async (key: string, signal: AbortSignal): Promise<WorkResult> => {
     const backup = backups.get(key);
     if (backup === undefined) {
@@ -93,6 +96,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
       return pod === undefined ? { kind: 'done' } : finishJob(deps, pod, signal);
     },
   });
+
   return {
     enqueue,
     run: async (signal) => {
@@ -115,12 +119,14 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
     warnings: new Warnings(reader, clock),
   };
   const scheduleCaches = new Map<string, ScheduleCache>();
+
   const forget = (backup: CachedBackup): void => {
     schedules.forget(clusterKeyOf(backup), backup.name);
     deps.applied.forget(backup.uid);
     deps.warnings.forget(backup.uid);
     scheduleCaches.delete(backup.uid);
   };
+
   const reconcile = async (
     backup: CachedBackup,
     workloads: Workloads,
@@ -133,6 +139,7 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
     if (!backup.isSchedule) {
       return reconcileOneTimeBackup(deps, backup, workloads, signal);
     }
+
     const cache = scheduleCaches.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
     scheduleCaches.set(backup.uid, cache);
     const { schedule: line = '' } = backup.spec;
@@ -146,6 +153,7 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
       signal,
     );
   };
+
   return { deps, forget, reconcile };
 }
 

@@ -57,10 +57,12 @@ export async function ensureSafetyBackup(
   if (found.kind !== 'not-found') {
     return statusAfterFailure(found);
   }
+
   const template = await findTemplate(reader, { namespace, cluster, templateName }, signal);
   if (template === undefined || 'kind' in template) {
     return template;
   }
+
   const { apiVersion, kind } = ETCD_BACKUP;
   const object: CustomObject<EtcdBackup> = {
     apiVersion,
@@ -106,6 +108,7 @@ async function findTemplate(
       ? backup
       : { kind: 'given-up', why: `EtcdBackup ${templateName} cannot be used: ${backup.invalid}` };
   }
+
   const isMatch = (object: LiveObject): boolean => {
     const { spec, invalid } = readBackup(object);
     return (
@@ -115,6 +118,7 @@ async function findTemplate(
       spec.clusterName === cluster
     );
   };
+
   const query = { namespace, limit: BACKUPS_PER_PAGE, isMatch, enoughMatches: 1 };
   const schedules = await listAllPages(reader, ETCD_BACKUP, query, signal);
   return schedules.kind === 'done' ? schedules.value.map(readBackup)[0] : statusAfterFailure(schedules);

@@ -31,6 +31,7 @@ export function ownerCheckingWriter(
       if (found.kind !== 'done') {
         return found;
       }
+
       const { labels = {}, ownerReferences = [] } = found.value.metadata;
       // A backup tool or an orphaning deletion removes the owner reference, but not the labels.
       const isOwn =
@@ -66,6 +67,7 @@ export async function applyOwned(
     ) {
       continue;
     }
+
     const live =
       kind === DEPLOYMENT.kind ? deploymentOf(name) : childOf(appliedKindOf(object), namespace, name);
     const outcome = await applied.apply(uid, object, live, signal);
@@ -79,6 +81,7 @@ export async function applyOwned(
       };
     }
   }
+
   return problem;
 }
 

@@ -43,6 +43,7 @@ export function planBackup(observed: ObservedBackup): BackupPlan {
   if (observed.invalid !== undefined) {
     return planReport(observed, 'Failed', { reason: 'SpecInvalid', message: `${observed.invalid}.` });
   }
+
   if (job?.failure !== undefined) {
     const cause: BackupProblem = problem ?? { reason: 'JobFailed', message: sentenceOf(job.failure) };
     return planReport(observed, 'Failed', {

@@ -20,6 +20,7 @@ export async function reconcileOneTimeBackup(
 ): Promise<WorkResult> {
   const { namespace, uid, spec, status } = backup;
   const nowMs = nowMsOf(deps);
+
   const job = workloads.jobs.find(
     (each) => each.name === backup.jobName && (backup.isCarriedOut || each.ownerUid === uid),
   );
@@ -28,6 +29,7 @@ export async function reconcileOneTimeBackup(
   const warningOf = (each: string) => deps.warnings.of(uid, each);
   const reported = status.phase === 'Running' ? failedAttemptOf(status) : undefined;
   const problem = job && jobProblem('The backup Job', job, reported, { pods, nowMs, warningOf });
+
   const cluster = deps.clusterOf(`${namespace}/${spec.clusterName}`);
   let plan = planBackup({ ...backup, nowMs, job, problem, cluster });
   if (plan.kind === 'start') {
@@ -37,6 +39,7 @@ export async function reconcileOneTimeBackup(
     plan =
       rejection === undefined ? { kind: 'wait' } : planReport({ ...backup, nowMs }, 'Pending', rejection);
   }
+
   if (plan.kind === 'report') {
     await writeStatus(deps, backup, plan.status, signal);
   } else if (plan.kind === 'delete') {

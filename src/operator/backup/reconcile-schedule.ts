@@ -69,6 +69,7 @@ export async function reconcileSchedule(
   const clusterKey = `${namespace}/${spec.clusterName}`;
   const cluster = deps.clusterOf(clusterKey);
   const problem = await applyAndCheckHealth(deps, backup, cluster, workloads, cache, signal);
+
   const status = scheduleStatusOf(backup, cluster, problem, nowMsOf(deps));
   const [ready] = status.conditions;
   if (spec.suspend === true) {
@@ -87,10 +88,12 @@ export async function reconcileSchedule(
       ...lastRunOf(workloads.backups.filter(({ schedule }) => schedule === name).map((run) => run.status)),
     });
   }
+
   if (!isWritten(backup.status, status)) {
     await writeStatus(deps, backup, status, signal);
   }
   await expireArchiveStatus(deps, backup, cluster, cache, signal);
+
   const isBusy =
     problem !== undefined ||
     spec.continuous !== undefined ||
@@ -120,6 +123,7 @@ async function applyAndCheckHealth(
       clusterMissing(backup.spec)
     );
   }
+
   const resolved = { backup, cluster, settings: deps.settings };
   const objects = objectsOf(resolved, backup.spec.schedule);
   const digest = createHash('sha256').update(JSON.stringify(objects)).digest('base64');
@@ -127,6 +131,7 @@ async function applyAndCheckHealth(
     await removeUndesired(deps, backup, signal);
     Object.assign(cache, { desired: { digest, sinceMs: nowMsOf(deps) }, report: undefined, problems: {} });
   }
+
   // The archive reports the catalog itself.
   const needsCheck =
     backup.spec.continuous === undefined &&
@@ -136,6 +141,7 @@ async function applyAndCheckHealth(
   const check = await currentCheck(deps, desiredCheck, backup, workloads, signal);
   const desired = desiredCheck === undefined ? objects : [...objects, desiredCheck];
   const rejection = await applyOwned(deps, backup, desired, workloads, signal);
+
   if (isPaused(resolved)) {
     return rejection;
   }
@@ -208,6 +214,7 @@ async function expireArchiveStatus(
           reason: ARCHIVE_SILENT,
           message: 'The archive Pod for continuous backup has stopped reporting its progress.',
         };
+
   const isExpired =
     verdict.reason === 'Suspended' || (report !== undefined && nowMs - report.seenAtMs > SILENCE_MS_MAX);
   if (
@@ -217,9 +224,11 @@ async function expireArchiveStatus(
   ) {
     return;
   }
+
   const { lagSeconds: _lag, ...archive } = status.archive ?? {};
   const stopped = stampCondition(backup, { type: 'Archiving', status: 'False', ...verdict }, nowMs);
   const expired = { archive, conditions: [stopped] };
+
   const object: CustomObject<EtcdBackup> = {
     metadata: { name, namespace, uid, resourceVersion },
     ...(spec.continuous === undefined ? {} : { status: expired }),
@@ -274,6 +283,7 @@ async function observeSchedule(
   const { name, namespace, uid, status } = backup;
   const nowMs = nowMsOf(deps);
   const times = timesOf(backup, cluster);
+
   const jobsOf = (cronJob: string): readonly CachedJob[] =>
     workloads.jobs.filter(({ owner }) => owner === `${CRON_JOB.kind}/${cronJob}`);
   const [backups, drills] = [jobsOf(name), jobsOf(drillNameOf(backup))];
@@ -285,6 +295,7 @@ async function observeSchedule(
     ...archivePods,
     ...workloads.pods.filter((pod) => jobs.some((job) => job.uid === pod.job?.uid)),
   ];
+
   const cronJob = deps.childOf(CRON_JOB, namespace, name);
   const isOverdue = nowMs - (backupDueMs(times) ?? nowMs) > START_MS_MAX / 2 && backups.every(isFinishedJob);
   const suspects = [
@@ -292,6 +303,7 @@ async function observeSchedule(
     ...(cronJob !== undefined && isOverdue ? [{ name, uid: cronJob.uid }] : []),
   ];
   await deps.warnings.lookUp(uid, namespace, suspects, signal);
+
   const ofPods = { pods, nowMs, warningOf: (each: string) => deps.warnings.of(uid, each) };
   const runOf =
     (title: string) =>
@@ -300,10 +312,12 @@ async function observeSchedule(
       const problem = jobProblem(title, job, run && failedAttemptOf(run.status), ofPods);
       return { name: job.name, createdAtMs: job.createdAtMs, isFinished: isFinishedJob(job), problem };
     };
+
   const time = status.archive?.reportTime;
   if (backup.spec.continuous !== undefined && (cache.report === undefined || cache.report.time !== time)) {
     cache.report = { time, seenAtMs: nowMs };
   }
+
   return {
     ...times,
     nowMs,

@@ -153,10 +153,12 @@ function taskProblem(
   if (failing !== undefined || !isDue) {
     return failing?.problem;
   }
+
   const running = runs.find(({ isFinished }) => !isFinished);
   if (running !== undefined && nowMs - running.createdAtMs > RUN_MS_MAX) {
     return { reason, message: `The ${noun} Job ${running.name} has not finished after an hour.` };
   }
+
   // After an operator restart, the previous result is available only from the status.
   const reported = status.conditions?.find((each) => each.type === 'Ready' && each.reason === reason);
   const known = previous ?? (reported && { reason, message: reported.message });
@@ -168,6 +170,7 @@ function taskProblem(
   ) {
     return known;
   }
+
   const cause = warning === undefined ? 'Kubernetes has not started a Job for it.' : sentenceOf(warning);
   return { reason, message: `The ${noun} that was due at ${timestampOf(dueMs)} is missing: ${cause}` };
 }
@@ -185,6 +188,7 @@ function archiveProblem(facts: ScheduleFacts, maxLagMs: number): BackupProblem |
       message: `The archive Pod for continuous backup has not reported${since}, so recent changes may not be stored.`,
     };
   }
+
   const lagMs = status.archive?.lagSeconds === undefined ? undefined : status.archive.lagSeconds * 1_000;
   const isBehind = lagMs !== undefined && lagMs > maxLagMs + LAG_MARGIN_MS;
   if (archiving?.status === 'False') {

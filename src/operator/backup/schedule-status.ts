@@ -70,6 +70,7 @@ export function scheduleStatusOf(
   const { status, generation } = backup;
   const lastSuccessMs = lastSuccessMsOf(backup, cluster);
   const predecessor = predecessorText(backup, cluster);
+
   const condition = (type: string, verdict: BackupProblem & Pick<Condition, 'status'>): Condition =>
     stampCondition(backup, { type, ...verdict, message: verdict.message.slice(0, MESSAGE_CHARS_MAX) }, nowMs);
   const ready =
@@ -81,12 +82,14 @@ export function scheduleStatusOf(
       ? ''
       : ` Many EtcdBackups share this schedule, so this one runs at "${backup.delayedTo}".`;
   const found = { status: 'True', reason: 'PredecessorBackups' } as const;
+
   const snapshotMs = msOf(currentCatalog(backup, cluster)?.lastBackupTime) || (lastSuccessMs ?? 0);
   const recoveryMs = Math.max(
     snapshotMs,
     lastSuccessMs === undefined ? 0 : msOf(status.archive?.confirmedTime),
   );
   const isFailed = problem !== undefined && problem.reason !== 'ClusterMissing';
+
   return {
     phase: isFailed
       ? 'Failed'

@@ -35,6 +35,7 @@ export function createClusterMetrics(nowMs: () => number, registers: Registry[])
     const key = keyOf(namespace, cluster);
     clusters.set(key, { ...clusters.get(key), namespace, cluster, ...part });
   };
+
   const addGauge: AddGauge = (name, help, samplesOf, label) => {
     new Gauge({
       name,
@@ -54,11 +55,13 @@ export function createClusterMetrics(nowMs: () => number, registers: Registry[])
       },
     });
   };
+
   const { size, health } = createSizeAndHealthGauges(registers);
   addClusterGauges(addGauge);
   addMemberGauges(addGauge);
   addCertificateGauges(addGauge, nowMs);
   addScheduleGauges(addGauge);
+
   return {
     setCluster: ({ namespace, cluster, members, isHealthy }) => {
       size.set({ namespace, cluster }, members);
@@ -125,6 +128,7 @@ function addClusterGauges(addGauge: AddGauge): void {
     addGauge(`quorate_cluster_${name}`, help, ({ figures }) =>
       figures === undefined ? [] : [[{}, of(figures)]],
     );
+
   add('members_wanted', 'Desired number of members (spec.size).', ({ desiredSize }) => desiredSize);
   add('members_listed', 'Number of members in the etcd member list.', ({ listed }) => listed);
   add('members_voting', 'Number of voting members.', ({ voting }) => voting);
@@ -134,6 +138,7 @@ function addClusterGauges(addGauge: AddGauge): void {
     'Number of voting members that can still fail without losing quorum.',
     (of) => of.spareVoters,
   );
+
   add('needs_human', 'Whether the cluster requires manual intervention.', (of) => flag(of.needsHuman));
   add(
     'known_bugs',
@@ -144,6 +149,7 @@ function addClusterGauges(addGauge: AddGauge): void {
   add('observed_timestamp_seconds', 'Time when the operator last observed the cluster.', (of) =>
     seconds(of.observedAtMs),
   );
+
   add(
     'database_size_bytes',
     'Size of the member database that is closest to its quota.',
@@ -206,6 +212,7 @@ function addScheduleGauges(addGauge: AddGauge): void {
       ({ schedules = [] }) => schedules.map((schedule) => [{ backup: schedule.name }, of(schedule)]),
       'backup',
     );
+
   each(
     'last_success_timestamp_seconds',
     'Time of the last successful backup of a schedule.',

@@ -82,6 +82,7 @@ async function reconcileSpec(
   const { key, namespace } = observed;
   const unbuildable = whyUnbuildable(observed, deps.settings);
   const plan = planCluster(observed, unbuildable);
+
   const announce = announcerOf(deps, observed);
   const outcome: ClusterPlanOutcome =
     plan.blocked === undefined
@@ -93,6 +94,7 @@ async function reconcileSpec(
     deps.upgrades.forget(key);
   }
   recordEvents(deps.report, observed, authEvents(outcome.auth?.changes ?? []));
+
   const suspects = findStuckObjects(observed);
   const lookup = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
   // Observe again, because the reconcile may have changed objects.
@@ -102,6 +104,7 @@ async function reconcileSpec(
     // claim that the new spec was applied.
     return { kind: 'again', afterMs: 0 };
   }
+
   const reconciled = { ...planCluster(after, unbuildable), ...resultsOf(outcome) };
   const reported = await reportClusterState(deps.report, after, reconciled, signal);
   if (reported.kind === 'failed') {

@@ -91,6 +91,7 @@ async function writeConnectionSecrets(
   const auth = spec.security?.auth;
   const passwords =
     auth?.enabled === true ? await readPasswords(api, { ...request, auth }, signal) : undefined;
+
   let isComplete = true;
   for (const { secret, settings, user } of targetsOf(request)) {
     // With authentication in plain text, a user without a password still needs TLS to present its certificate.
@@ -101,6 +102,7 @@ async function writeConnectionSecrets(
       isComplete = false;
       continue;
     }
+
     const password = user && passwords?.byUser.get(user.name);
     const connection: Connection = {
       ...request,
@@ -110,6 +112,7 @@ async function writeConnectionSecrets(
       tlsFiles: leaf && dataIn(leaf),
     };
     const desired = connectionSecret(metadataOf(secret), connection, settings?.keys);
+
     const before = await secrets.read(secret, signal);
     if (!isDeepStrictEqual(before?.data, desired.data)) {
       await secrets.write(before, desired, signal);

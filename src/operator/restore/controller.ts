@@ -27,6 +27,7 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
   const { reader, namespaces, clock, random, onNotification } = options;
   const clusterOf = ({ namespace, spec }: CachedRestore): string =>
     `${namespace}/${spec.clusterName}${isRehearsal(spec) ? REHEARSALS : ''}`;
+
   const restores = createReflector<CachedRestore>({
     reader,
     namespaces,
@@ -44,6 +45,7 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
       .map(({ value }) => value)
       .filter((restore) => clusterOf(restore) === key)
       .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
+
   const queue = createWorkQueue({
     workers: WORKERS,
     clock,
@@ -54,6 +56,7 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
         ? reconcileRehearsals(options, restoresOf(key), signal)
         : reconcileRestores(options, key, restoresOf(key), signal),
   });
+
   return {
     enqueue: (cluster) => void queue.add(cluster),
     rehearsals: () =>

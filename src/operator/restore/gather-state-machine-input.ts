@@ -53,11 +53,13 @@ export async function gatherFacts(
     job: { kind: 'absent' },
     isSafetyBackupRunning: false,
   };
+
   const index = restores.findIndex(({ uid }) => uid === active?.uid);
   const restore = restores[index];
   if (active === undefined || restore === undefined) {
     return { facts };
   }
+
   const found = backups[index] ?? sourceOf(active, stored);
   const source = typeof found === 'object' && 'reason' in found ? found.message : found;
   const { settings } = deps;

@@ -86,6 +86,7 @@ async function runJob(
   if (typeof resolved === 'string') {
     return invalid(context, resolved);
   }
+
   const nowMs = Date.parse(deps.clock.timestamp());
   const job = await observeRestoreJob(deps, { restore, active: {}, resolved, nowMs }, signal);
   if (job.kind === 'failed') {
@@ -98,6 +99,7 @@ async function runJob(
     await stopJob(deps, restore, signal);
     return pending('PodWaits', 'Starting the restore Job.');
   }
+
   // No Pod may run with a stored spec that admission has not accepted.
   const obstacle = stage === 'rehearse' ? await checkSite(context, spec) : undefined;
   return (

@@ -44,6 +44,7 @@ export async function reconcileRestores(
   if (await addFinalizers(deps, open, signal)) {
     return POLL;
   }
+
   // The cached record may be older than the agents' reports, so read the current one.
   const live = cached && (await readFormation(deps, cached, signal));
   const stored = live && readStoredState(dataOf(live));
@@ -52,6 +53,7 @@ export async function reconcileRestores(
     await reconcileWithoutRecord(deps, open, { observed: cached, unreadable }, signal);
     return POLL;
   }
+
   const observed = { ...cached, record: readRecord(live) };
   const gathered = await gatherFacts(deps, { observed, stored, restores }, signal);
   const action = planRestores(gathered.facts);
@@ -63,8 +65,10 @@ export async function reconcileRestores(
     );
     return { kind: 'again', afterMs: 0 };
   }
+
   await stopMembers(deps, observed, gathered.facts, signal);
   const progress = withBlocker(observed, await applyJobAction(deps, action, gathered, signal));
+
   for (const restore of open) {
     const desired = desiredRestoreStatusOf(restore, gathered.facts, progress);
     await reportRestore(deps, restore, desired, observed, signal);

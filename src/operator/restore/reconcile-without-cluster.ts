@@ -75,6 +75,7 @@ async function prepareCluster(
   if (observed?.cluster.metadata.deletionTimestamp !== undefined) {
     return { reason: 'ClusterMissing', message: `The EtcdCluster ${clusterName} is being deleted.` };
   }
+
   if (observed !== undefined) {
     const { metadata, status } = observed.cluster;
     const message =
@@ -90,6 +91,7 @@ async function prepareCluster(
     const message = `The EtcdCluster ${clusterName} does not exist. Create it, or restore with restoreType New.`;
     return { reason: 'ClusterMissing', message };
   }
+
   const backup = await findBackup(deps, restore, signal);
   if (backup === undefined) {
     return { reason: 'SpecInvalid', message: 'A new cluster needs a backup.', isFinal: true };

@@ -53,6 +53,7 @@ export function resolveRestore({
   const { security, storage, podTemplate, version } = cluster.spec;
   // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
   const tls = statefulSet?.tls ?? tlsGoalOf(security);
+
   const running = statefulSet?.templateVersion;
   const targetVersion =
     running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
@@ -62,6 +63,7 @@ export function resolveRestore({
   if ('reason' in resolved) {
     return resolved.message;
   }
+
   const target: RestoreJobTarget = {
     names: objectNamesOf(name),
     namespace,
@@ -74,6 +76,7 @@ export function resolveRestore({
   };
   const options = { bumpsRevision: spec.bumpRevision ?? true, skipsHashCheck: spec.skipHashCheck ?? false };
   const inherited = 'survivor' in chosen ? undefined : chosen.inherited;
+
   return {
     restore: { name: restoreName, namespace, uid: restoreUid, generation },
     ...('survivor' in chosen

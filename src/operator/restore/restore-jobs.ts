@@ -51,6 +51,7 @@ export async function observeRestoreJob(
   if (isObsolete(job, subject)) {
     return { kind: 'obsolete' };
   }
+
   const report = restore.status.job;
   if (report?.isPermanent === true) {
     return { kind: 'failed', failure: report };
@@ -63,6 +64,7 @@ export async function observeRestoreJob(
       failure: { reason: report?.isError === true ? report.reason : 'JobFailed', message },
     };
   }
+
   const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_PER_PAGE };
   const pods = valueOrRetry(`the Pods of Job ${name}`, await listAllPages(reader, POD, query, signal)) ?? [];
   const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
@@ -115,6 +117,7 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject<Pod>[])
       data.selection ?? (data.history === undefined ? undefined : { history: data.history, revision });
     return { kind: 'serving', url, listSha256, data: prepared, summary: report?.message ?? '', selection };
   }
+
   const working = (reason: string, message: string): JobFacts => ({
     kind: 'working',
     progress: { reason, message },

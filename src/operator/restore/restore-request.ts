@@ -125,10 +125,12 @@ export function chooseBackup(
     const message = `EtcdBackup ${backupName} does not exist in this namespace. To restore a stored backup without its EtcdBackup, use spec.source.`;
     return { reason: 'BackupMissing', message };
   }
+
   const { spec, status, name, namespace } = backup;
   const { encryption } = spec;
   const folder = `${namespace}/${spec.clusterName}/`;
   const common = { store: spec, encryption, inherited: podSettingsOf(backup) };
+
   if (spec.schedule !== undefined) {
     const { predecessor, clusterUID } = status.catalog ?? {};
     const own =
@@ -144,6 +146,7 @@ export function chooseBackup(
     const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point in time. Remove pointInTime, or set backupName to a schedule.`;
     return { reason: 'SpecInvalid', message, isFinal: true };
   }
+
   const { storagePath = '', phase } = status;
   const at = storagePath.lastIndexOf(`/${folder}`);
   return phase !== 'Completed' || at < 0

@@ -34,10 +34,12 @@ export function desiredRestoreStatusOf(
   if (record === undefined || request === undefined || request.result !== undefined) {
     return undefined;
   }
+
   const { active } = record;
   if (active?.uid === restore.uid) {
     return progress && { ...progress, active, phase: phaseOf(active, progress), data: active.committed };
   }
+
   const finished = record.history.find(({ uid }) => uid === restore.uid);
   if (finished !== undefined) {
     const { outcome, reason, message = 'The restore has finished.', data } = finished;
@@ -50,6 +52,7 @@ export function desiredRestoreStatusOf(
         }
       : { phase: 'Completed', reason, message, data };
   }
+
   const admission = acceptOrRejectRequest(request, record, facts);
   if (admission.kind === 'repeated') {
     return { phase: 'Failed', reason: 'AlreadyRan', message: repetitionText(admission.earlier) };

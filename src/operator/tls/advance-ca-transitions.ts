@@ -45,6 +45,7 @@ export async function advanceCaTransitions(deps: CertificateDeps, view: AdvanceV
           stored: known,
           provided: pair ?? (isCaProvided ? 'unknown' : undefined),
         });
+
   const trustOptions: TrustOptions = {
     nowMs: deps.nowMs(),
     ca: own.ca,
@@ -54,6 +55,7 @@ export async function advanceCaTransitions(deps: CertificateDeps, view: AdvanceV
     isRenewOnly,
   };
   const { ca, step: trustStep } = advanceTrust(trustOptions);
+
   // A missing Secret is not replaced while it may still be restored.
   const isAwaited = missingSinceMs !== undefined && (isRenewOnly || isSecretAwaited(own.step));
   return {

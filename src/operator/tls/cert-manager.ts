@@ -68,17 +68,20 @@ async function readSide(
   const rejection = request.isRenewOnly
     ? undefined
     : await requestCertificate(deps, source, { side, name, secret }, request, signal);
+
   const issued = secret === undefined ? new Map<string, string>() : dataIn(secret);
   const { namespace } = request;
   if ((issued.get('tls.crt') ?? '') === '') {
     return { texts: rejection ?? pending(name, issuer.name, undefined), problem: undefined };
   }
+
   const trusted =
     caSecret === undefined ? secret : await readSecret(deps.secrets, { namespace, name: caSecret }, signal);
   if (trusted === undefined) {
     const texts = secretMissing(caSecret ?? name, namespace, 'security.tls.caSecret', 'ca.crt');
     return { texts, problem: undefined };
   }
+
   const texts: ProvidedPems = {
     certificate: issued.get('tls.crt') ?? '',
     key: issued.get('tls.key') ?? '',
@@ -133,6 +136,7 @@ async function requestCertificate(
   if (leaf === undefined) {
     return undefined;
   }
+
   const metadata = metadataOf(name);
   const outcome = await deps.writer.apply(CERTIFICATE, certificateObject(metadata, leaf, issuer), signal);
   if (outcome.kind === 'not-found') {
@@ -144,6 +148,7 @@ async function requestCertificate(
       `Failed to request Certificate ${name} from cert-manager: ${failureText(outcome)}`,
     );
   }
+
   // cert-manager leaves a Secret behind unless the Certificate owns it. If the owner cannot be set, the Secret remains.
   if (secret === undefined) {
     await deps.secrets.create(SECRET, secretToIssueInto(metadata, outcome.value), signal);
@@ -151,6 +156,7 @@ async function requestCertificate(
     const owned = withCertificateOwner(secret, outcome.value);
     await (owned === undefined ? undefined : deps.secrets.update(SECRET, owned, signal));
   }
+
   const message = unreadyMessageOf(outcome.value);
   return message === undefined ? undefined : pending(name, issuer.name, message);
 }

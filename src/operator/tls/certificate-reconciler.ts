@@ -142,15 +142,18 @@ async function reconcileSecrets(
   const observed = await observeSecrets(deps, cluster, cache.ca, signal);
   const { secrets, source, sourceResult, storedSecrets } = observed;
   const { tls, metadataOf, names } = cluster;
+
   const blocker = whyCaCannotBeCreated(cluster, observed);
   if (blocker !== undefined) {
     return { outcome: blocker, cache };
   }
+
   // Members without certificates wait for the user-provided ones. All other certificates are still renewed.
   const isWaiting = sourceResult.kind === 'unusable' && !hasAllSides(storedSecrets);
   const isRenewOnly = cluster.isRenewOnly || isWaiting;
   const isMissing = storedSecrets.ca !== undefined && storedSecrets.caFrom === 'leaves';
   const missingSinceMs = isMissing ? (cache.missingSinceMs ?? deps.nowMs()) : undefined;
+
   const advanced = await advanceCaTransitions(deps, {
     storedSecrets,
     sourceResult,
@@ -165,10 +168,12 @@ async function reconcileSecrets(
     const caSecret = caSecretOf(metadataOf(names.caSecret), advanced.caToStore);
     await secrets.write(storedSecrets.secret, caSecret, signal);
   }
+
   const leaves = await reconcileLeaves(
     { ...deps, ...cluster, ...observed, ...advanced, isRenewOnly },
     signal,
   );
+
   const result = resultOf(deps, cluster, observed, advanced, leaves);
   const ca = isMissing && !advanced.isToBeStored ? undefined : advanced.caToStore;
   return {
@@ -242,6 +247,7 @@ function resultOf(
     : source.kind === 'own'
       ? OWN_POLL_MS
       : PROVIDED_POLL_MS;
+
   return {
     kind: 'kept',
     ca,

@@ -137,6 +137,7 @@ export class OperatorClientCertificates {
     if (before !== undefined && before.trust === trust && nowMs < before.renewAtMs) {
       return before;
     }
+
     const signer = signerOf(ca);
     if (!isKeyOf(signer.certificate, signer.key)) {
       // The Secret with the key of a user-provided CA may be unavailable. Agents also accept each other's certificate,
@@ -146,6 +147,7 @@ export class OperatorClientCertificates {
         ? before
         : { material: { ...agent, ca: trust }, trust, renewAtMs: nowMs };
     }
+
     const request = {
       commonName,
       dnsNames: [],
@@ -154,6 +156,7 @@ export class OperatorClientCertificates {
       lifeMs: LIFE_MS,
     } as const;
     const leaf = await this.#deps.issuer.leaf(signer, request, nowMs);
+
     const facts = readCertificate(leaf.certificate);
     return {
       material: { ...leaf, ca: trust },

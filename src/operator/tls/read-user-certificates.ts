@@ -99,10 +99,12 @@ async function readSecrets(
       `spec.security.tls.certificateSecret refers to the operator’s own Secret ${certificateSecret}, so its certificate would never be renewed. Set the field to a Secret that you manage, or remove certificateSecret and caSecret to let the operator issue all certificates.`,
     );
   }
+
   const trusted = await readSecret(secrets, { namespace, name: caSecret }, signal);
   if (trusted === undefined) {
     return secretMissing(caSecret, namespace, 'security.tls.caSecret', 'ca.crt');
   }
+
   const [leafData, caData] = [dataIn(leafSecret), dataIn(trusted)];
   const texts = {
     certificate: leafData.get('tls.crt') ?? '',

@@ -70,6 +70,7 @@ export function webhookConfiguration(
     scope: 'Namespaced',
   };
   const resources = ['etcdclusters', 'etcdclusters/scale', 'etcdbackups', 'etcdrestores'];
+
   return {
     apiVersion: WEBHOOK_CONFIGURATION.apiVersion,
     kind: WEBHOOK_CONFIGURATION.kind,

@@ -30,11 +30,13 @@ export function runBackup(text: string, options: LocalBackupArguments, command: 
   if (location === undefined) {
     command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`);
   }
+
   return abortOnInterrupt(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
     const { name, endpoints } = statusReportOf(await fetchSnapshot(folder, signal));
     const apis = openBackupApis();
     const store = await openStore(location.settings);
+
     try {
       const isFile = location.settings.kind === 'folder';
       const manifest = await takeBackup(
@@ -51,6 +53,7 @@ export function runBackup(text: string, options: LocalBackupArguments, command: 
         { name, namespace: null, uid: null, generation: 1, schedule: null, clientUrls: endpoints },
         signal,
       );
+
       const { stored, etcd } = manifest;
       const restore = `quorate restore ${text}${stateFlagOf(options.state)}`;
       printResult(
@@ -84,11 +87,13 @@ export function runContinuousBackup(
       `"${text}" is not a valid location for a continuous backup; specify a directory or s3://BUCKET/PATH`,
     );
   }
+
   return abortOnInterrupt(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
     // This fails early if no cluster is running.
     const { name } = await fetchSnapshot(folder, signal);
     const store = await openStore(settings);
+
     let state = NO_ARCHIVE;
     try {
       const onNotification = (notification: ArchiveNotification): void => {
@@ -102,6 +107,7 @@ export function runContinuousBackup(
     } finally {
       await store.close();
     }
+
     const revision = Number(state.newestRevision ?? 0n);
     const restore = `quorate restore ${text} --revision ${revision}${stateFlagOf(options.state)}`;
     printResult(

@@ -94,10 +94,12 @@ async function runUntilStopped(
   if (etcd === undefined) {
     return EXIT.failure;
   }
+
   await cleanUpKilledDemos(tmpdir(), signal);
   const folder = makeDemoFolder(tmpdir(), options.keep);
   const maxLearners = maxLearnersOf(version);
   let mayRemove = !options.keep;
+
   try {
     const report = await runDemo(
       {
@@ -118,6 +120,7 @@ async function runUntilStopped(
       },
       signal,
     );
+
     mayRemove &&= report.ok;
     printReport(options, report, mayRemove ? null : folder);
     return report.ok ? EXIT.ok : EXIT.failure;
@@ -171,6 +174,7 @@ export function startDemoBackup(folder: string, version: EtcdVersion, etcd: Etcd
   const begun = Promise.withResolvers<bigint>();
   let state = NO_ARCHIVE;
   let nextNotification = Promise.withResolvers<void>();
+
   const onNotification = (each: ArchiveNotification): void => {
     state = applyArchiveNotification(state, each);
     if (each.kind === 'follows') {
@@ -179,12 +183,14 @@ export function startDemoBackup(folder: string, version: EtcdVersion, etcd: Etcd
     nextNotification.resolve();
     nextNotification = Promise.withResolvers();
   };
+
   const opened = openStore({ kind: 'folder', folder: join(folder, BACKUPS) });
   const named = fetchSnapshot(folder, signal).then(({ name }) => name);
   const running = Promise.all([opened, named]).then(([store, name]) =>
     backUpClusterContinuously({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
   );
   running.catch(begun.reject);
+
   return {
     begun: begun.promise,
     dataAt: async (revision, target, callSignal) => {

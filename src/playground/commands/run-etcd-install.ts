@@ -140,6 +140,7 @@ export function runEtcdInstall(
   if ('invalid' in versions) {
     command.error(versions.invalid);
   }
+
   return abortOnInterrupt(async (signal) => {
     const found: EtcdBinaries[] = [];
     try {
@@ -159,6 +160,7 @@ export function runEtcdInstall(
       process.stderr.write('Interrupted. Partially installed files were removed.\n');
       return EXIT.failure;
     }
+
     printResult(format, found, formatText(found));
     return found.length === versions.length ? EXIT.ok : EXIT.failure;
   });

@@ -59,6 +59,7 @@ export async function runRestore(
   if (!isPointInTime && statSync(text, { throwIfNoEntry: false })?.isDirectory() === true) {
     command.error(`"${text}" is a directory; specify the point in time to restore with --revision or --time`);
   }
+
   const folder = stateFolderOf(options.state, process.env);
   return abortOnInterrupt(async (signal) => {
     const { file } = openState(pathsOf(folder), {}, Date.now());
@@ -67,6 +68,7 @@ export async function runRestore(
     if (etcd === undefined) {
       return EXIT.failure;
     }
+
     const pick: LocalBackupPick =
       isPointInTime || backup === undefined
         ? pointInTimeOf(file.name, options)

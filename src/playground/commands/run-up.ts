@@ -106,6 +106,7 @@ async function startInBackground(
   const finished = new AbortController();
   const exited = once(child, 'exit', { signal: finished.signal }).then(() => 'exited' as const);
   exited.catch(() => undefined);
+
   try {
     await Promise.race([waitForSupervisor(folder, AbortSignal.any([signal, finished.signal])), exited]);
     const waited = await Promise.race([waitForMembers(folder, stateFlag, signal), exited]);
@@ -219,6 +220,7 @@ async function supervise(
       view.addEntry(entry);
     }
   };
+
   const stopping = new AbortController();
   const starting = startLocalCluster(
     {
@@ -237,6 +239,7 @@ async function supervise(
     const cluster = await starting.catch(() => undefined);
     await cluster?.stop();
   });
+
   try {
     const cluster = await starting;
     await cluster.stopped;

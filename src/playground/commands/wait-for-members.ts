@@ -31,6 +31,7 @@ export async function waitForMembers(
   const clients = createEtcd3Clients();
   const members = createEtcd3MemberApi(clients);
   const limited = signalWithTimeout(signal, TIMEOUT_MS);
+
   try {
     for (;;) {
       const snapshot = await fetchSnapshot(folder, signal);
@@ -43,6 +44,7 @@ export async function waitForMembers(
       if (missing.length === 0) {
         return report;
       }
+
       line.show(progressText(snapshot, missing));
       if (limited.aborted) {
         signal.throwIfAborted();

@@ -113,6 +113,7 @@ export class BackupSteps {
     if (backup === undefined || revision === undefined) {
       throw new Error('there is no backup to restore; add a backup step before this step');
     }
+
     const last = await this.#lastWriteAt(revision, await backup.begun, signal);
     let before = ledger.expected();
     let after = before;
@@ -123,6 +124,7 @@ export class BackupSteps {
       ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
       after = ledger.expected();
     });
+
     const read = await verifyAcknowledgedWrites(api, endpointsOf(watch.states), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;

@@ -75,6 +75,7 @@ export function createEtcd3KeyValueApi(clients: Etcd3Clients): KeyValueApi {
       if (!result.ok) {
         return { kind: 'unknown', why: result.text };
       }
+
       const { kvs, more, header } = result.value;
       const entries = kvs.map((kv) => ({ key: kv.key.toString(), value: kv.value.toString() }));
       return {

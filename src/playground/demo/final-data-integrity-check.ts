@@ -41,6 +41,7 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
     cluster.scale(size);
     writer.resume();
   }
+
   if (!deps.hasFailed) {
     try {
       await waitForHealthyCluster(deps, signalWithTimeout(signal, HEALTHY_TIMEOUT_MS));
@@ -49,8 +50,10 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
       problems.push(`the cluster is not fully healthy after the last demo step: ${errorText(error)}`);
     }
   }
+
   writer.pause();
   await writer.idle();
+
   const endpoints = endpointsOf(watch.states);
   const expected = ledger.expected();
   const undone = ledger.acknowledged.filter((number) => !expected.has(number));
@@ -59,6 +62,7 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
   const agentRssBytes = membersOf(watch.states).flatMap(({ agentPid }) =>
     agentPid === null ? [] : [residentBytesOf(agentPid) ?? []].flat(),
   );
+
   if (read.kind === 'unreadable') {
     problems.push(`failed to read back the acknowledged writes: ${read.why}`);
     return { givenUp: undone.total, lost: null, hashkvEqual: false, agentRssBytes, problems };
@@ -75,12 +79,14 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
       );
     }
   }
+
   const hashes = await compareHashes(deps.maintenance, endpoints, read.revision, signal);
   if (hashes.kind !== 'equal') {
     problems.push(
       `${hashes.kind === 'unequal' ? 'the data differs between members' : 'failed to compare the data of the members'}: ${hashes.why}`,
     );
   }
+
   return {
     givenUp: undone.total,
     lost: read.lost,

@@ -104,14 +104,17 @@ async function measureStep(
   const { ledger, calls, cluster, nowMs } = deps;
   ledger.beginStep();
   calls.take();
+
   const startedMs = step.kind === 'form' ? deps.demoStartedMs : nowMs();
   const limitMs = limitOf(step, cluster.replicas());
   using deadline = new StepDeadline(limitMs);
   deps.onDeadline(deadline);
   deps.onProgress(index, { kind: 'running', startedMs, ordinal: null });
   const onChosen = (ordinal: number): void => deps.onProgress(index, { kind: 'running', startedMs, ordinal });
+
   const limited = AbortSignal.any([signal, deadline.signal]);
   const end = await runToCompletion(step, deps, onChosen, deadline, limited);
+
   signal.throwIfAborted();
   const { counts, lastAtMs } = calls.take();
   return {

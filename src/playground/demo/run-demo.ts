@@ -68,6 +68,7 @@ export async function runDemo(
   const router = new DemoEventRouter(options.steps, deps.view);
   const { watch } = router;
   await using opened = new AsyncDisposableStack();
+
   const cluster = await startLocalCluster(
     {
       ...options,
@@ -88,13 +89,16 @@ export async function runDemo(
     killEtcds(cluster, options.keep ? [] : watch.states.keys());
     return stopped;
   });
+
   watch.start(cluster);
   opened.defer(() => watch.stop());
   const parts = { ...startClients(router, opened), cluster, watch };
+
   deps.view.start(() => router.dashboardState(parts));
   opened.defer(() => deps.view.stop());
   const backups = new BackupSteps({ ...deps, ...parts });
   opened.defer(() => backups.stop());
+
   return await runStepsAndCheck(options, router, { ...parts, backups }, signal);
 }
 
@@ -158,10 +162,13 @@ async function runStepsAndCheck(
     },
     afterStep: recordClusterIds,
   };
+
   const steps = await runDemoSteps(options.steps, deps, signal);
   const hasFailed = steps.some((step) => step.problem !== null);
+
   const size = memberCountAfter(options.steps, options.size);
   const check = await runFinalCheck({ ...parts, hasFailed }, size, signal);
+
   await recordClusterIds();
   const clusterIds = [...new Set([...seenIds, ...parts.ledger.clusterIds])];
   return reportOf(options, steps, check, clusterIds, parts.ledger, performance.now() - router.startedMs);
@@ -177,6 +184,7 @@ function reportOf(
 ): DemoReport {
   const { acknowledged, unanswered, longestGapMs, longestWakeMs } = ledger.totals(performance.now());
   const { problems: found, ...checked } = check;
+
   const expectedIds =
     1 +
     steps.filter(
@@ -194,6 +202,7 @@ function reportOf(
       : [`expected ${expectedIds} cluster ID(s), but saw ${clusterIds.length}`]),
     ...found,
   ];
+
   return {
     ok: problems.length === 0,
     acknowledged,

@@ -35,11 +35,13 @@ export async function buildEtcdFromSource(
   if (unavailable !== undefined) {
     return { refused: unavailable };
   }
+
   deps.report({ kind: 'step', version, source: 'go-build', text: 'building from Go modules' });
   await using staging = await makeStagingFolder(deps.cacheDirectory, version);
   const built = join(staging.path, 'built');
   await mkdir(built);
   await writeFile(join(staging.path, 'go.mod'), moduleFileOf(version));
+
   // -mod=mod lets go complete the go.mod file and write its go.sum.
   const args = ['build', '-mod=mod', '-trimpath', '-o', `${built}/`, ...MODULES.map(modulePathOf)];
   const failed = describeFailure(
@@ -48,6 +50,7 @@ export async function buildEtcdFromSource(
   if (failed !== undefined) {
     return { refused: failed };
   }
+
   // go names a binary after its module, and the module of etcd itself is called "server".
   await rename(join(built, 'server'), join(built, 'etcd'));
   // The await is required, because the staging directory is removed when this function returns.

@@ -149,6 +149,7 @@ function openDownloads(
     bodyTimeout: IDLE_MS_MAX,
   });
   const withTimeout = AbortSignal.any([signal, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
+
   async function* chunksOf(path: string, bytesMax: number): AsyncGenerator<Uint8Array> {
     const response = await fetch(`${baseUrl}/${path}`, { dispatcher, signal: withTimeout });
     if (!response.ok || response.body === null) {
@@ -163,6 +164,7 @@ function openDownloads(
       yield chunk;
     }
   }
+
   return {
     read: (path, bytesMax) => text(chunksOf(path, bytesMax)),
     save: async (path, target, bytesMax) => {

@@ -182,6 +182,7 @@ export async function snapshotUnsupervised(
   if (state.isNew) {
     return undefined;
   }
+
   const { name, namespace, block, etcdVersion } = state.file;
   const orphans = findOrphans(folder).map(({ pid }) => pid);
   const agents = processesWithVariable(POD_UID_VARIABLE)
@@ -197,6 +198,7 @@ export async function snapshotUnsupervised(
     // The start time and the restart count were lost with the supervisor.
     return { ...NOT_STARTED, state: pid === undefined ? 'ended' : 'running', pid: pid ?? null };
   };
+
   const http = createHttpClient();
   try {
     const names = namesOf(name, namespace, block);

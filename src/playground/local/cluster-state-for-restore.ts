@@ -45,6 +45,7 @@ export async function localClusterFacts(
   const paths = pathsOf(folder);
   const { file, api } = openExisting(paths);
   const { formation, restores } = stored;
+
   const volumes = members === 'starting' ? [] : await readVolumes(paths, file.name);
   const active = restores?.active;
   const generation = active?.from?.generation ?? formation.generation;
@@ -52,6 +53,7 @@ export async function localClusterFacts(
     ({ clusterId }) => formation.phase === 'Formed' && clusterId === formation.clusterId,
   );
   const survivors = active?.cutover === undefined ? await survivorsOn(own, members === 'stopped') : [];
+
   return {
     name: file.name,
     // The demo stops its members by scaling to 0, so the desired size alone can be too small.

@@ -136,6 +136,7 @@ export class ContainerProcess {
     this.#starts += 1;
     this.#startedAtMs = Date.now();
     this.#state = 'running';
+
     try {
       prepare();
     } catch (error) {
@@ -153,6 +154,7 @@ export class ContainerProcess {
     if (output !== 'ignore') {
       closeSync(output);
     }
+
     this.#child = child;
     this.#trimming = setInterval(log.trim, TRIM_LOG_MS).unref();
     // The streams are missing if this process is out of file descriptors (EMFILE). An 'error' event follows.
@@ -160,6 +162,7 @@ export class ContainerProcess {
       log.write(chunk);
       onStdout?.(chunk);
     });
+
     child.once('close', (code, signal) =>
       onClosed?.({ code, signal }, log.tailSince(before, TERMINATION_MESSAGE_BYTES_MAX)),
     );

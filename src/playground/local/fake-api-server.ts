@@ -70,8 +70,10 @@ export async function startFakeApiServer(options: {
     // The client disconnected or the server is stopping, so no response can be sent.
     serve(request, response, context).catch(() => response.destroy());
   };
+
   const server = createBoundedServer(LIMITS, listener, options.timeouts);
   const port = await listenOn(server, { host: options.address, port: options.port });
+
   return {
     url: `http://${urlHostOf(options.address)}:${port}`,
     setFault: (fault) => {
@@ -116,6 +118,7 @@ async function executeRequest(
   const isWrite = method !== 'GET';
   const reject = (code: number, reason: string, message: string): ApiAnswer =>
     errorResponse(store.read(), code, reason, message);
+
   const body = await readBody(request, API_BODY_BYTES_MAX);
   if (fault.kind === 'status') {
     return reject(fault.code, 'ServiceUnavailable', 'injected fault: the API server fails all requests');
@@ -129,11 +132,13 @@ async function executeRequest(
   if (body === 'too-large') {
     return reject(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${API_BODY_BYTES_MAX}`);
   }
+
   const contentType = headers['content-type']?.split(';')[0]?.trim() ?? '';
   const received = { method, path: new URL(url, 'http://api').pathname, contentType, body };
   if (fault.kind === 'stale-reads' && !isWrite) {
     return answerApiRequest(snapshot, received, now());
   }
+
   let answer = answerApiRequest(store.read(), received, now());
   try {
     store.update(() => answer.state);

@@ -11,6 +11,7 @@ export type LevelTriggered = { readonly wake: () => void; readonly stop: () => v
 export function levelTriggered(pass: () => void, onError: (error: unknown) => void): LevelTriggered {
   let state: 'idle' | 'due' | 'stopped' = 'idle';
   let retry: NodeJS.Timeout | undefined;
+
   const run = (): void => {
     if (state === 'stopped') {
       return;
@@ -24,12 +25,14 @@ export function levelTriggered(pass: () => void, onError: (error: unknown) => vo
       retry = setTimeout(wake, RETRY_MS);
     }
   };
+
   const wake = (): void => {
     if (state === 'idle') {
       state = 'due';
       queueMicrotask(run);
     }
   };
+
   return {
     wake,
     stop: () => {

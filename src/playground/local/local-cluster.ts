@@ -145,6 +145,7 @@ async function assemble(
   const base = await prepareClusterStartup(options, signal);
   opened.defer(() => (options.keep || !base.isNew ? undefined : removeState(base.paths)));
   opened.defer(() => base.close());
+
   const etcdPath = await deps.findEtcd(base.file.etcdVersion, signal);
   const template = templateOf(base, options, deps, etcdPath);
   const http = createHttpClient();
@@ -153,6 +154,7 @@ async function assemble(
   if (base.orphansEnded > 0) {
     events.emit({ kind: 'orphans-ended', count: base.orphansEnded });
   }
+
   const kubelet = new Kubelet(base.store, template, {
     backOff: options.backOff ?? KUBELET_BACK_OFF,
     http,
@@ -169,6 +171,7 @@ async function assemble(
     onError: events.emitError,
   });
   opened.defer(() => sizes.stop());
+
   return { base, template, http, events, kubelet, sizes };
 }
 
@@ -200,6 +203,7 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
   const { store, services } = base;
   const stopping = new AbortController();
   const stopped = Promise.withResolvers<void>();
+
   return {
     ...clusterActions(store, kubelet, stopping.signal),
     get template() {

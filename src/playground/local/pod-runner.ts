@@ -131,6 +131,7 @@ export class PodRunner {
       }
     });
     const pod = { ordinal, podUid, container };
+
     return new ContainerProcess({
       command:
         container === 'agent'

@@ -67,8 +67,10 @@ export async function prepareClusterStartup(
   const supervisor = takeSupervisorLock(paths.lockFile, paths.folder);
   opened.defer(() => rmSync(paths.lockFile, { force: true }));
   const orphansEnded = await killOrphans(paths.folder, signal);
+
   const state = openState(paths, options, Date.now());
   const store = createApiStore(state.api, (api) => saveApiState(paths, api));
+
   // An existing cluster keeps its block, because the member list contains the addresses.
   const fixed = state.isNew ? options.block : state.file.block;
   const start = (block: AddressBlock): Promise<ClusterServices> =>
@@ -78,10 +80,12 @@ export async function prepareClusterStartup(
       ? await allocateAddressBlock(options.seed ?? randomSeed(), start)
       : { block: fixed, occupied: await start(fixed) };
   opened.defer(() => services.close());
+
   const file = { ...state.file, block };
   // Write cluster.json last, because its presence implies that the other files exist.
   saveApiState(paths, store.read());
   saveClusterFile(paths, file);
+
   const running = opened.move();
   return {
     paths,

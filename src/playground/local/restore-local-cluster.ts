@@ -184,6 +184,7 @@ class LocalRestore implements AsyncDisposable {
     const ordinal = survivor?.ordinal ?? 0;
     const work = join(paths.folder, `restore-${this.#uid}`);
     this.#cleanup.defer(() => rm(work, { recursive: true, force: true }));
+
     try {
       ensureDirectory(work, 0o700);
       const dataDirectory = join(work, 'data');
@@ -192,8 +193,10 @@ class LocalRestore implements AsyncDisposable {
         { ...member, dataDirectory, token: this.#uid, revisionFloor },
         ordinal,
       );
+
       const revision = Number(built.revision);
       const clusterId = await checkRestoredDataDirectory(dataDirectory, false, this.#signal);
+
       const host = serviceAddressOf(file.block);
       const { server, listSha256, bytes } = await serveData(dataDirectory, {
         host,
@@ -201,6 +204,7 @@ class LocalRestore implements AsyncDisposable {
         identity: undefined,
       });
       this.#cleanup.defer(() => void server.close());
+
       const data = {
         clusterId,
         revision,

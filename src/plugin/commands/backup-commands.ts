@@ -136,6 +136,7 @@ export function restoreCommand(): Command {
         .implies({ new: true })
         .conflicts(['fromFile', 'skipHashCheck']),
     );
+
   for (const option of STORE_OPTIONS) {
     command.addOption(option);
   }

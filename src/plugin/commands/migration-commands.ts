@@ -40,9 +40,11 @@ export function migrateCommand(): Command {
       ),
     )
     .option('--abort', 'remove the new members from the source');
+
   for (const option of planOptions()) {
     command.addOption(option.conflicts(['cutOver', 'abort']).implies({ plan: true }));
   }
+
   const forCutover = [
     new Option(
       '--service <name>',
@@ -53,6 +55,7 @@ export function migrateCommand(): Command {
   for (const option of forCutover) {
     command.addOption(option.conflicts(['plan', 'abort']).implies({ cutOver: true }));
   }
+
   return command
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(outputOption())

@@ -25,6 +25,7 @@ export function runAdopt(name: string, { pvc, yes }: AdoptArguments, command: Co
   if (new Set(pvc).size !== pvc.length || pvc.length > ORDINAL_MAX + 1) {
     command.error(`specify at most ${ORDINAL_MAX + 1} PVCs, each only once`, { exitCode: EXIT.usage });
   }
+
   return runWithKubernetesConnection(command, async (context) => {
     const api = checkedApi(context);
     const renames = pvc.map((from, ordinal) => ({
@@ -35,16 +36,19 @@ export function runAdopt(name: string, { pvc, yes }: AdoptArguments, command: Co
     for (const rename of renames) {
       await checkRename(api, rename);
     }
+
     process.stderr.write(
       renames.map(({ from, to }) => `The volume of PVC ${from} will be bound to PVC ${to}.\n`).join(''),
     );
     if (!yes) {
       await confirm('This deletes the old PVCs and keeps their volumes.', name, context.signal);
     }
+
     for (const rename of renames) {
       await renamePvc(api, rename, context.signal);
       process.stdout.write(`PVC ${rename.to} has the volume of ${rename.from}.\n`);
     }
+
     const { kubectl } = commandPrefixesOf(command);
     process.stdout.write(
       `Create the EtcdCluster ${name} if it does not exist, and then run: ${kubectl} annotate etcdcluster ${name} ${ADOPT_ANNOTATION}=true\n`,
@@ -92,6 +96,7 @@ async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): 
   const old = await api.find(CLAIM, { namespace, name: from });
   const target = (await api.find(CLAIM, { namespace, name: to })) ?? (await createTarget(api, rename, old));
   const volumeName = volumeNameOf(target) ?? '';
+
   const changeVolume = async (fields: PersistentVolume['spec']): Promise<void> => {
     const volume = await api.find(VOLUME, { name: volumeName });
     await api.update(VOLUME, {
@@ -100,6 +105,7 @@ async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): 
       spec: { ...volume?.spec, ...fields },
     });
   };
+
   const until = async (
     what: string,
     name: string,
@@ -118,12 +124,14 @@ async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): 
       signal.throwIfAborted();
     }
   };
+
   // One update both retains the volume and moves it, so the deletion of the old PVC never releases the volume.
   const claimRef = { apiVersion: 'v1', kind: CLAIM.kind, namespace, name: to, uid: target.metadata.uid };
   await changeVolume({ persistentVolumeReclaimPolicy: 'Retain', claimRef });
   // A change to the PVC makes Kubernetes bind it at once.
   await api.apply(CLAIM, { metadata: { namespace, name: to, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS } });
   await until('bound', to, (pvc) => pvc?.status?.phase === 'Bound');
+
   if (old !== undefined && volumeNameOf(old) === volumeName) {
     await api.remove(CLAIM, old);
     await until('deleted', from, (pvc) => pvc?.metadata.uid !== old.metadata.uid);

@@ -66,6 +66,7 @@ export function runMoveLeader(
       const requested = member === undefined ? undefined : resolveMemberName(inspected, member);
       const etcdctl = await openEtcdctl(context, inspected);
       const voters = await queryVoterStatuses(etcdctl, inspected, context.signal);
+
       const leader = voters.find(({ member: each, status }) => status?.leaderId === each.id);
       const target = successorOf(voters, leader, requested);
       if (leader === undefined || target === undefined) {
@@ -81,9 +82,11 @@ export function runMoveLeader(
       if (target === leader) {
         return `${leader.member.name} is already the leader.`;
       }
+
       await etcdctl.capture(['move-leader', target.member.id], leader.member.clientUrls);
       return `Transferred leadership from ${leader.member.name} to ${target.member.name}.`;
     });
+
     process.stdout.write(`${text}\n`);
     return EXIT.ok;
   });

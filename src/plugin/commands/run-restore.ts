@@ -45,6 +45,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
   if (options.template !== undefined && !options.new) {
     command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
   }
+
   return runWithKubernetesConnection(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects, secret } = withHashOption(
@@ -54,12 +55,14 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     if (options.fromFile !== undefined) {
       await requirePermission(context, 'create', POD_EXEC);
     }
+
     await requirePermission(context, 'create', ETCD_RESTORE);
     await checkedApi(context).dryRunCreate(ETCD_RESTORE, { ...manifest });
     if (options.dryRun) {
       printPlan({ manifest, effects, secret }, options.output);
       return EXIT.ok;
     }
+
     process.stderr.write(`${effects.join('\n')}\n`);
     if (!options.yes && !options.rehearse) {
       await confirm(
@@ -68,6 +71,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
         context.signal,
       );
     }
+
     const stored = secret && (await context.api.create(SECRET, secret, context.signal));
     if (stored !== undefined && stored.kind !== 'done' && stored.kind !== 'conflict') {
       throw await explainFailure(context, { verb: 'create', type: SECRET }, stored);
@@ -118,6 +122,7 @@ async function planOf(
   const { time, revision } = options;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
   const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
+
   const sourceOf = async (): Promise<RestoreOrigin> => {
     if (options.fromFile !== undefined) {
       return { file: options.fromFile, upload: await identifyFile(options.fromFile, context.signal) };
@@ -135,10 +140,12 @@ async function planOf(
     );
     return { ...source, pointInTime, history: options.history, histories: listed?.histories };
   };
+
   if (!options.new) {
     const { cluster } = await findClusterByName(context, name);
     return planRestore(cluster, await sourceOf(), Date.now());
   }
+
   const clusters = (await findClusters(context, context.namespace)).map(({ cluster }) => cluster);
   if (clusters.some(({ metadata }) => metadata.name === name) && !options.rehearse) {
     throw new PluginError(
@@ -149,6 +156,7 @@ async function planOf(
   if (options.from !== undefined) {
     return planFromStore(context, name, { ...options, from: options.from, pointInTime });
   }
+
   const source = await sourceOf();
   const original =
     options.template === undefined

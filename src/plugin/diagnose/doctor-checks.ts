@@ -115,6 +115,7 @@ function checkQuorum({ cluster, pods = [], programs }: Facts): Verdict {
   const needed = quorumOf(voters.length);
   const why = `${programs.program} why ${cluster.metadata.name}`;
   const counted = `${serving} of ${voters.length} voters are serving (quorum is ${needed})`;
+
   if (cluster.status?.phase === 'Stopped' && cluster.status.takeover !== undefined) {
     return good('quorum is not needed, because the cluster is superseded and stopped');
   }
@@ -123,6 +124,7 @@ function checkQuorum({ cluster, pods = [], programs }: Facts): Verdict {
       ? good('quorum is not needed, because the cluster is hibernated')
       : { verdict: 'unknown', message: 'no voters have been reported yet', remedy: why };
   }
+
   if (serving < needed && cluster.status?.phase === 'Creating') {
     return { verdict: 'unknown', message: `${counted}; the cluster is still being created`, remedy: why };
   }
@@ -328,6 +330,7 @@ function checkStorageClass({ cluster, storageClasses, programs }: Facts): Verdic
       remedy: 'kubectl auth can-i list storageclasses',
     };
   }
+
   const found = storageClasses.find(({ name, isDefault }) =>
     className === undefined ? isDefault : name === className,
   );
@@ -345,6 +348,7 @@ function checkStorageClass({ cluster, storageClasses, programs }: Facts): Verdic
           });
     return { verdict: 'bad', message, remedy };
   }
+
   return found.canGrow
     ? good(`${found.name} allows volume expansion`)
     : {

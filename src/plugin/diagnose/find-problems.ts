@@ -32,6 +32,7 @@ export function findClusterProblems(observation: Observation, member?: string): 
   if (observation.release !== undefined) {
     return findReleaseProblems(observation, [...memberProblems, ...findWarnings(observation)], member);
   }
+
   const operatorProblems = findOperatorProblems(observation);
   const blockers = operatorProblems.length > 0 ? [] : findMissingSecretsAccess(observation);
   if (member !== undefined) {
@@ -39,6 +40,7 @@ export function findClusterProblems(observation: Observation, member?: string): 
     const found = own.length > 0 ? own : findUnreadyMember(observation, member);
     return found.length === 0 ? [] : [...blockers, ...found];
   }
+
   return distinct([
     ...blockers,
     ...findTrueConditions(observation, { Superseded: 'TakenOver', DataLost: 'DataLost' }),

@@ -53,6 +53,7 @@ export async function observeCluster(
   const { release } = inspected;
   const unseen =
     release?.agentsUnread === undefined ? [] : [`the status of the agents: ${release.agentsUnread}`];
+
   const list = async <T extends KubeObject>(
     type: ResourceType<T>,
     labelSelector?: string,
@@ -64,6 +65,7 @@ export async function observeCluster(
     }
     return listed.value;
   };
+
   const [set, claims, events, backups, restores, operators] = await Promise.all([
     context.api.read(STATEFUL_SET, { namespace: context.namespace, name }, signal),
     list(CLAIM, `${CLUSTER_LABEL}=${name}`),
@@ -72,6 +74,7 @@ export async function observeCluster(
     release ? [] : list(ETCD_RESTORE),
     release ? [] : findOperators(context.api, signal),
   ]);
+
   const own = {
     backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
     restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name && !isRehearsal(spec)),
@@ -81,6 +84,7 @@ export async function observeCluster(
     release ? {} : probeMembers(context, inspected.pods ?? []),
   ]);
   const subjects = subjectsOf(name, [...own.backups, ...own.restores, ...(release?.jobs ?? [])]);
+
   return {
     ...inspected,
     ...own,

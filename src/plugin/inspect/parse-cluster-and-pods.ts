@@ -61,6 +61,7 @@ function historyOf({
     conditions?.find(({ type }) => type === each),
   );
   const since = ready?.lastTransitionTime;
+
   return {
     readySinceMs: since == null ? undefined : Date.parse(since),
     isNodeLost: ready?.status !== 'True' && running?.status === 'True',

@@ -37,6 +37,7 @@ export async function cutOver(
   const api = checkedApi(context);
   const released = new Set(cluster.spec.migration?.releasedMembers);
   checkOldNames(context.namespace, status, options);
+
   if (!isCommitted(status)) {
     if (status.state !== 'Paused') {
       throw new PluginError(
@@ -49,6 +50,7 @@ export async function cutOver(
     }
     await setAction(api, cluster, 'CutOver', released);
   }
+
   const retiring = await follow(context, name, ({ state }) =>
     ['Retiring', 'Completed', 'Aborted'].includes(state),
   );
@@ -56,18 +58,21 @@ export async function cutOver(
     return retiring;
   }
   await redirectServices(api, cluster, options.services);
+
   for (let current = retiring; ; ) {
     const isChanged = options.keepsPodNames && (await redirectPodNames(api, cluster, current));
     const remaining = (current.sourceMembers ?? []).filter(({ removed }) => !removed);
     if (current.state === 'Completed') {
       return current;
     }
+
     if (isChanged && remaining.length === 1) {
       process.stderr.write(
         'Waiting for clients to resolve the redirected Pod names before the last member of the source stops.\n',
       );
       await pause(NAME_PUBLISHED_MS, context.signal);
     }
+
     const ready = await follow(
       context,
       name,
@@ -78,6 +83,7 @@ export async function cutOver(
       await stopMember(api, member, context.namespace);
       await setAction(api, cluster, 'CutOver', released.add(member.name));
     }
+
     current = await follow(
       context,
       name,
@@ -152,11 +158,13 @@ async function follow(
   const line = createProgressLine(process.stderr);
   const endMs = performance.now() + STEP_MS_MAX;
   let isAbortRequested = false;
+
   const read = (object: LiveObject): MigrationStatus | undefined => {
     const { spec, status } = object as unknown as EtcdCluster;
     isAbortRequested = spec.migration?.action === 'Abort';
     return status?.migration;
   };
+
   try {
     for (; ; await pause(POLL_MS, context.signal)) {
       const status = await followObject(context, { type: ETCD_CLUSTER, name, read });

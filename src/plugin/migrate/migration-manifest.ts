@@ -36,14 +36,17 @@ const CARRIED_FLAGS = ['max-request-bytes', 'max-txn-ops'];
 export function clusterSpecFor(input: ManifestInput, source: SurveyedSource): EtcdClusterSpec {
   const { connection, volume, flagOf, probed, backupName } = input;
   const minor = joiningMinorOf(minorsOf(source)[0] ?? 0);
+
   const quotaBytes = probed.quotaBytes || Number(flagOf('quota-backend-bytes')) || QUOTA_BYTES_DEFAULT;
   let gibibytes = Math.max(1, Math.ceil(volume.bytes / GIB));
   while (quotaFitting(gibibytes * GIB) < quotaBytes) {
     gibibytes++;
   }
+
   const security = securityFor(input, source);
   const { endpoints, clientCertificateSecret, hasPeerAutoTls } = connection;
   const memory = `${Math.ceil(quotaBytes / GIB) + 1}Gi`;
+
   return {
     size: 3,
     version: `v${TESTED_ETCD_VERSIONS.find((version) => version.startsWith(`3.${minor}.`)) ?? DEFAULT_ETCD_VERSION}`,
@@ -94,6 +97,7 @@ function securityFor(input: ManifestInput, source: SurveyedSource): SecuritySpec
     caSecret !== undefined &&
     source.members.some(({ peerUrl }) => peerUrl.startsWith('https:')) &&
     !connection.hasPeerAutoTls;
+
   const caCopy = `${name}-source-ca`;
   const issued = {
     ...(caSecret === undefined ? {} : { caSecret: caCopy }),
@@ -107,6 +111,7 @@ function securityFor(input: ManifestInput, source: SurveyedSource): SecuritySpec
     ...(hasClientTls ? {} : { clientTLSEnabled: false }),
     ...(hasPeerTls ? {} : { peerTLSEnabled: false }),
   };
+
   const auth: AuthSpec = {
     enabled: true,
     unmanaged: 'Keep',
@@ -116,6 +121,7 @@ function securityFor(input: ManifestInput, source: SurveyedSource): SecuritySpec
       : { rootPasswordSecret: { name: `${name}-source-root` } }),
     ...jwtFor(name, tokens),
   };
+
   return { ...(hasClientTls || hasPeerTls ? { tls } : {}), ...(source.isAuthEnabled ? { auth } : {}) };
 }
 
@@ -163,6 +169,7 @@ export function migrationManifest(
       },
     },
   ];
+
   return {
     apiVersion: 'v1',
     kind: 'List',

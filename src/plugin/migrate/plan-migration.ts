@@ -53,10 +53,12 @@ export async function planMigrationOf(
   const { namespace } = context;
   const api = checkedApi(context);
   await checkNameIsFree(api, namespace, name);
+
   const { pods, workload, services, client } = await findSource(api, namespace, options.from);
   const recognized = pods[0] && recognizeSource({ pod: pods[0], workload }, prefixes.kubectl);
   const connection = connectionOf(options, recognized);
   const image = options.image ?? (await findOperatorImage(context));
+
   const request = {
     name,
     image,
@@ -68,6 +70,7 @@ export async function planMigrationOf(
     probeSource(context, request),
   );
   const { report } = probed;
+
   const flagOf = recognized?.flagOf ?? (() => undefined);
   const input = {
     name,
@@ -82,6 +85,7 @@ export async function planMigrationOf(
   };
   const spec = report.kind === 'surveyed' ? clusterSpecFor(input, report) : {};
   const secrets = spec.security && (await checkSecretsAccess(context, prefixes.kubectl));
+
   const checks = [
     ...sourceChecks(input, spec, recognized),
     probed.reachesPods,
@@ -90,6 +94,7 @@ export async function planMigrationOf(
   if (checks.some(({ verdict }) => verdict === 'failed')) {
     return { checks, steps: [] };
   }
+
   const steps = [
     ...(recognized?.stopManager ?? []),
     ...(secrets?.steps ?? []),
@@ -129,6 +134,7 @@ function migrationSteps(
 ): readonly PlanStep[] {
   const { name } = input;
   const copies = copySecretCommands(input, spec.security ?? {}, prefixes.kubectl);
+
   return [
     ...(copies.length === 0
       ? []
@@ -179,6 +185,7 @@ async function findSource(api: CheckedApi, namespace: string, from: PlanOptions[
   if (from === undefined) {
     return { pods: [], workload: undefined, services: [], client: undefined };
   }
+
   const place = { namespace, name: from.name };
   const selector =
     from.kind === 'Service'
@@ -199,6 +206,7 @@ async function findSource(api: CheckedApi, namespace: string, from: PlanOptions[
       `${from.kind} ${from.name} does not exist in namespace ${namespace}, or has no running Pod.`,
     );
   }
+
   const { ownerReferences = [], labels: podLabels = {} } = pods[0].metadata;
   const owner = ownerReferences.find(({ kind }) => kind === STATEFUL_SET.kind);
   const services = (await api.list(SERVICE, { namespace })).filter((service) => {
@@ -292,6 +300,7 @@ async function checkSecretsAccess(
     steps,
   });
   const needed = `The operator needs access to the Secrets in namespace ${namespace}`;
+
   const [operator, ...others] = (await findOperators(api, signal)) ?? [];
   const binding = others.length === 0 ? operator?.secretsAccess : undefined;
   if (binding === undefined) {
@@ -300,6 +309,7 @@ async function checkSecretsAccess(
       `${needed}. If it lacks that access, the status of the new cluster says what to do.`,
     );
   }
+
   const command = secretsBindingCommand(kubectl, binding);
   const { serviceAccount } = binding;
   const reviews = await Promise.all(
@@ -307,6 +317,7 @@ async function checkSecretsAccess(
       checkAccess(transport, { verb, group: '', resource: 'secrets', namespace, serviceAccount }, signal),
     ),
   );
+
   if (reviews.some((review) => review.kind === 'done' && !review.value)) {
     return result('warning', `${needed}, and does not have it yet. The steps below grant it.`, [
       { title: 'Let the operator manage the Secrets in this namespace:', commands: [command] },

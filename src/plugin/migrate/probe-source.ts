@@ -77,6 +77,7 @@ async function awaitResult(context: CommandContext, name: string) {
     if (result.success && typeof podIP === 'string') {
       return { result: result.output, address: podIP };
     }
+
     const events =
       phase === 'Pending'
         ? await api.list(EVENT, { namespace, fieldSelector: `involvedObject.name=${name},type=Warning` })
@@ -114,6 +115,7 @@ async function checkReverse(
       message: `The members of the source must resolve the DNS names of Pods, and reach them on port ${PORTS.peer}. ${later}`,
     };
   }
+
   const countConnections = async (): Promise<number> =>
     (await readLog(context, name)).filter((line) => 'connectionFrom' in line).length;
   const etcdctl = [
@@ -124,6 +126,7 @@ async function checkReverse(
     'endpoint',
     'status',
   ];
+
   for (const pod of sourcePods) {
     const before = await countConnections();
     const run = await runKubectl(context, ['exec', pod, '-c', container, '--', ...etcdctl], EXEC_MS);
@@ -138,6 +141,7 @@ async function checkReverse(
         : { about, verdict: 'unchecked', message: `Could not run etcdctl in ${pod} (${output}). ${later}` };
     }
   }
+
   return {
     about,
     verdict: 'passed',

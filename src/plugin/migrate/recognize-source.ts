@@ -115,6 +115,7 @@ function managerOf(
   const { metadata } = workload ?? pod;
   const gitOps = suspendGitOps(metadata);
   const owner = metadata.ownerReferences?.find(({ apiVersion }) => apiVersion.split('/')[0] !== 'apps');
+
   if (owner !== undefined) {
     const group = owner.apiVersion.split('/')[0] ?? '';
     const manager = OPERATORS[group] ?? `the operator of ${owner.kind}.${group}`;
@@ -133,6 +134,7 @@ function managerOf(
       stopManager: [...gitOps, { title, commands }, ...(group === 'druid.gardener.cloud' ? [sidecar] : [])],
     };
   }
+
   const release = metadata.annotations?.['meta.helm.sh/release-name'] ?? 'of the source';
   const hook = isBitnami ? ' The upgrade hook of the chart would remove the new members.' : '';
   const helm = {
@@ -149,6 +151,7 @@ function managerOf(
       stopManager: [...gitOps, helm],
     };
   }
+
   return {
     manager: workload === undefined ? 'no known manager' : 'a plain StatefulSet',
     stopManager: gitOps,

@@ -80,6 +80,7 @@ export async function redirectServices(
         (port): ServicePort =>
           isClientPort(port) || ports.length === 1 ? { ...port, targetPort: PORTS.client } : port,
       );
+
       const { selector: before, publishNotReadyAddresses = false } = spec;
       // A repeated redirect keeps the annotation that it finds.
       const original = {
@@ -135,11 +136,13 @@ export async function redirectPodNames(
     { ...ownerReferenceOf(cluster, uid), controller: false, blockOwnerDeletion: false },
   ];
   const sorted = sourceMembers.toSorted((a, b) => (a.peerURL < b.peerURL ? -1 : 1));
+
   for (const [ordinal, { peerURL, removed }] of sorted.entries()) {
     const old = podOfPeerUrl(peerURL, namespace);
     if (!removed || old === undefined) {
       continue;
     }
+
     const name = `${cluster}-member-${ordinal}`;
     const selector = {
       ...selectorLabelsOf(cluster),
@@ -149,6 +152,7 @@ export async function redirectPodNames(
       metadata: { name, namespace, ownerReferences },
       spec: { selector, ports: [CLIENT_PORT] },
     });
+
     const address = String(service.spec?.clusterIP);
     await keepHeadlessService(api, namespace, old.service);
     await api.apply(ENDPOINT_SLICE, {
@@ -166,6 +170,7 @@ export async function redirectPodNames(
       endpoints: [{ hostname: old.pod, addresses: [address], conditions: { ready: true } }],
     });
   }
+
   return sourceMembers.some(({ removed }) => removed);
 }
 

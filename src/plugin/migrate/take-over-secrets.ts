@@ -32,10 +32,12 @@ export function tokensOf(
   if (etcd === undefined || etcd.mayHideFlag('auth-token')) {
     return { check: check('warning', `Check whether the source runs with --auth-token=jwt. ${MISMATCH}`) };
   }
+
   const flag = parseJwtFlag(etcd.flagOf('auth-token'));
   if (flag === undefined) {
     return { check: check('passed', 'The source and the new members issue simple tokens.') };
   }
+
   const key = etcd.secretAt(flag.keyPath);
   const signMethod = SIGN_METHODS.find((each) => each === flag.signMethod);
   if (key === undefined || signMethod === undefined) {
@@ -45,6 +47,7 @@ export function tokensOf(
         : `an EtcdCluster does not support its signing method ${flag.signMethod}`;
     return { check: check('warning', `The source issues JWTs, but ${why}. ${MISMATCH}`) };
   }
+
   const { ttl } = flag;
   const jwt = { key, signMethod, ...(ttl !== undefined && TOKEN_TTL.test(ttl) ? { ttl } : {}) };
   const taken = `The new members sign JWTs with the key of the source (${signMethod}, Secret ${key.name})`;
@@ -83,6 +86,7 @@ export function copySecretCommands(
           `${kubectl} create secret generic ${to} ${flags.join(' ')} --dry-run=client -o yaml | ${kubectl} apply --server-side -f -`,
         ];
   };
+
   const { rootPasswordSecret: password, caSecret, caFile = TLS_FILES.ca } = connection;
   const { caKey, caFiles = [caFile] } = probed;
   const key = tokens.jwt?.key;

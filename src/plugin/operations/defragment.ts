@@ -40,6 +40,7 @@ export async function defragment(
   const led = new Set<EtcdId>();
   let voters = await queryVoterStatuses(etcdctl, inspected, signal);
   let waitingSinceMs = performance.now();
+
   for (;;) {
     const step = planDefrag(
       voters,
@@ -75,6 +76,7 @@ export async function defragment(
         waitingSinceMs = performance.now();
       }
     }
+
     await pause(POLL_MS, signal);
     signal.throwIfAborted();
     voters = await queryVoterStatuses(etcdctl, inspected, signal);

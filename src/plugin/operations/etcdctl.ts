@@ -34,6 +34,7 @@ export async function openEtcdctl(context: CommandContext, inspected: InspectedC
   const pod = choosePod(inspected);
   await requirePermission(context, 'create', requiresAuthentication(inspected) ? POD : POD_EXEC);
   const all = servingUrls(inspected);
+
   return {
     run: async (args, input) => {
       const command = [...kubectlFlags(context), ...etcdctlArguments(inspected, pod, all, args)];
@@ -135,6 +136,7 @@ function separatePodArguments(
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [{ name: 'tls', mountPath: directory, readOnly: true }],
   };
+
   const filesOf = (secret: string, ...keys: readonly string[]) => ({
     secret: { name: mountedSecretOf(secret, tls), items: keys.map((key) => ({ key, path: key })) },
   });
@@ -146,6 +148,7 @@ function separatePodArguments(
     containers: [container],
     volumes: [{ name: 'tls', projected: { sources, defaultMode: 0o440 } }],
   };
+
   const overrides = JSON.stringify({ apiVersion: 'v1', spec });
   return [
     'run',

@@ -72,6 +72,7 @@ export async function followRestore(
   const sinceMs = performance.now();
   let hasStarted = false;
   let servingSinceMs: number | undefined;
+
   // The EtcdRestore of a recovery does not exist until the operator creates it.
   const awaitsStart = (): boolean => {
     if (!hasStarted && performance.now() - sinceMs > START_MS_MAX) {
@@ -80,6 +81,7 @@ export async function followRestore(
     }
     return !hasStarted;
   };
+
   const isDone = (restore: CachedRestore): boolean => {
     hasStarted ||= restore.status.phase !== undefined;
     if (awaitsStart()) {
@@ -93,8 +95,10 @@ export async function followRestore(
       isFinished(restore) || performance.now() - (servingSinceMs ?? Number.POSITIVE_INFINITY) > JOINING_MS_MAX
     );
   };
+
   const followed = { type: ETCD_RESTORE, name, read: readRestore, isDone, awaitsCreation: awaitsStart };
   const { status } = await followObject(context, followed).finally(() => line.end());
+
   out.write(
     `${status.phase === 'Joining' ? 'Serving' : status.phase}: ${status.conditions?.[0]?.message ?? ''}\n`,
   );

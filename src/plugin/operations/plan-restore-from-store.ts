@@ -48,6 +48,7 @@ export async function planRestoreFromStore(
   const { source, settings, key, secret } = await resolveStoreAccess(context, name, options);
   const store = await openStore(settings);
   await using _closing = { [Symbol.asyncDispose]: () => store.close() };
+
   const path =
     options.backup ??
     chooseFolder(await listHistories(store, '', signal), store.place, { namespace, name }, options);
@@ -60,6 +61,7 @@ export async function planRestoreFromStore(
     };
     process.stderr.write(`${formatBackupList([listed])}\n`);
   }
+
   const found = await inspectBackup({ store, key, toleratesGaps: true }, pickOf(path, options), signal);
   if (found === undefined) {
     throw new PluginError(
@@ -67,6 +69,7 @@ export async function planRestoreFromStore(
       `${path} is not a backup in ${store.place}. Correct --backup, or use --from-file for the snapshot of another tool.`,
     );
   }
+
   const stored = options.template === undefined ? await found.readSpec() : { ...options.template };
   if (stored === undefined && options.takeOver) {
     throw new PluginError('REQUEST_REFUSED', `${NO_SPEC_FOR_TAKEOVER} Pass the EtcdCluster with --template.`);
@@ -78,6 +81,7 @@ export async function planRestoreFromStore(
       `the spec for ${name} is invalid: ${template}. Correct it with --overrides.`,
     );
   }
+
   const secrets = options.secrets ? (await found.readSecrets())?.content : undefined;
   const spec: EtcdRestoreSpec = {
     clusterName: name,
@@ -91,6 +95,7 @@ export async function planRestoreFromStore(
     ? '-rehearsal'
     : `-${options.rehearse ? 'rehearsal' : 'restore'}-${compactTimestampOf(Date.now())}`;
   const metadata = { name: nameEndingWith(name, suffix), namespace };
+
   const effects = [
     ...describeData(name, found, options),
     `${stored === undefined ? 'No spec is stored with the backup, so the cluster gets the defaults' : 'The cluster gets this spec'}:\n${resultText('yaml', template, '').replaceAll(/^/gm, '  ').trimEnd()}`,

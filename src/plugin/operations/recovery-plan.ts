@@ -35,6 +35,7 @@ export function planRecovery(
       `${name} does not need a recovery. ${lost?.message ?? 'The operator has not reported on its quorum yet.'}`,
     );
   }
+
   // An operator of an older release does not write status.quorumLoss.
   const generation = (status.generation ?? 1) + 1;
   const next =
@@ -46,6 +47,7 @@ export function planRecovery(
       `A recovery of ${name} is already running${quorumLoss?.restore === undefined ? '' : `: see EtcdRestore ${quorumLoss.restore}`}.`,
     );
   }
+
   const seen = quorumLoss === undefined ? (lost?.message ?? '') : describeQuorumLoss(quorumLoss).join(' ');
   if (options.from === 'Survivor' && quorumLoss?.canRecoverFromSurvivor === false) {
     return needless(`${name} has no surviving member that a recovery can use. ${seen} Use --from-backup.`);

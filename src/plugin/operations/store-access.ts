@@ -45,6 +45,7 @@ export async function resolveStoreAccess(
       `--from must be a URL that starts with s3://, gs:// or azure://, but is "${options.from}".`,
     );
   }
+
   const usesEnvironment = (options.credentialsSecret ?? options.serviceAccount) === undefined;
   const { ca, caSecret } = await findCa(context, bucket, options.credentialsSecret);
   const given = withoutEmpty({
@@ -52,14 +53,17 @@ export async function resolveStoreAccess(
     'ca.crt': ca,
     key: await readText(options.keyFile),
   });
+
   // The name follows from the content, so the Secret of an earlier restore is never overwritten.
   const digest = createHash('sha256').update(JSON.stringify(given)).digest('hex').slice(0, 8);
   const own = nameEndingWith(cluster, `-store-${digest}`);
   const keySecret = options.keyFile === undefined ? options.keySecret : own;
   const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, caSecret ?? (ca && own));
   const encryption = keySecret === undefined ? undefined : { keySecret: { name: keySecret } };
+
   const existing = secretSourcesOf(store, encryption).filter(({ secret }) => secret !== own);
   const values: Secrets = { ...given, ...(await readValues(context, existing)) };
+
   return {
     source: { ...store, ...(encryption && { encryption }) },
     // With a ServiceAccount, this machine uses its own credentials.
@@ -114,6 +118,7 @@ async function credentialsOf(bucket: Bucket): Promise<Secrets> {
             'AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN',
             { accountKey: bucket.accountKey, sasToken: bucket.sasToken },
           ];
+
   if (!Object.values(values).some(Boolean)) {
     throw new PluginError(
       'REQUEST_REFUSED',

@@ -52,12 +52,14 @@ export async function uploadSnapshot(context: CommandContext, name: string, path
   const line = createProgressLine(process.stderr);
   const uploaded = new Set<string>();
   const failures: string[] = [];
+
   try {
     while (failures.length < ATTEMPTS_MAX) {
       const restore = await followObject(context, { type: ETCD_RESTORE, name, read: readRestore });
       if (isFinished(restore) || restore.status.state === 'Joining') {
         return;
       }
+
       const pod = await findRunningPod(context, name);
       if (pod === undefined || uploaded.has(pod)) {
         const { phase = 'Pending', conditions: [ready] = [] } = restore.status;
@@ -75,6 +77,7 @@ export async function uploadSnapshot(context: CommandContext, name: string, path
   } finally {
     line.end();
   }
+
   throw new PluginError(
     'UPLOAD_FAILED',
     `the upload failed ${ATTEMPTS_MAX} times: ${failures.at(-1)}. Nothing was restored. Delete EtcdRestore ${name}, and try again.`,
@@ -99,6 +102,7 @@ async function send(
   const program = [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, 'receive'];
   const args = [...kubectlFlags(context), 'exec', '-i', pod, '-c', 'restore', '--', ...program];
   const child = spawn('kubectl', args, { signal: context.signal });
+
   async function* withProgress(): AsyncGenerator<Buffer> {
     let sent = 0;
     for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
@@ -109,6 +113,7 @@ async function send(
       );
     }
   }
+
   const [[code], ...output] = await Promise.all([
     once(child, 'close').catch((error: unknown) => {
       throw context.signal.aborted ? error : kubectlMissingError();

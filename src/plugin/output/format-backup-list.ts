@@ -90,6 +90,7 @@ function historyText(history: StoredHistory, ownUid: string | undefined): string
     ...(history.takeoverTime === undefined ? [] : [`taken over at ${history.takeoverTime}`]),
     `${snapshots} ${snapshots === 1 ? 'snapshot' : 'snapshots'}${unusableSnapshots === undefined ? '' : ` (${unusableSnapshots} unusable)`}`,
   ];
+
   const rows = [
     ...ranges.map(({ from, to, keyID }) => ({
       from,
@@ -110,6 +111,7 @@ function historyText(history: StoredHistory, ownUid: string | undefined): string
         ? [kind, String(from.revision), from.time, '', note]
         : [kind, `${from.revision}-${to.revision}`, from.time, to.time, note],
     );
+
   return [
     `History ${id}: ${facts.join(', ')}`,
     plainTable(['STATE', 'REVISIONS', 'FROM', 'TO', 'NOTE'], rows),

@@ -44,6 +44,7 @@ export async function findClustersAndReleases(
   const isSelected = ({ metadata }: { readonly metadata: { readonly name: string } }): boolean =>
     name === undefined || metadata.name === name;
   const clusters = all.filter(({ cluster }) => isSelected(cluster));
+
   // One release at a time, because each member can need a kubectl process.
   for (const set of sets.filter(isSelected)) {
     const { namespace: own = context.namespace, name: setName } = set.metadata;
@@ -60,6 +61,7 @@ export async function findClustersAndReleases(
   if (managed instanceof PluginError && sets.length + clusters.length === 0) {
     throw managed;
   }
+
   return {
     clusters,
     names: [...all.map(({ cluster }) => cluster), ...sets].map(({ metadata }) => metadata.name),
@@ -136,6 +138,7 @@ async function readReleaseJobs(
     tryList(context, JOB, { namespace }),
     tryList(context, POD, { namespace, labelSelector: `${RELEASE_LABEL}=${name}` }),
   ]);
+
   const own = oldestFirst(jobs).filter(
     (job) =>
       labelOf(job, RELEASE_LABEL) === name &&
@@ -143,6 +146,7 @@ async function readReleaseJobs(
   );
   const newest = [...new Map(own.map((job) => [labelOf(job, TASK_LABEL), job])).values()];
   const allPods = oldestFirst(pods);
+
   return Promise.all(
     newest
       .filter((job) => conditionOf(job, 'Complete') === undefined)

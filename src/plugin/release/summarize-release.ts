@@ -54,6 +54,7 @@ export function summarizeRelease(facts: ReleaseSummaryInput): InspectedCluster {
   const [agentsUnread] = facts.pods.flatMap(({ answer }) =>
     answer && 'why' in answer && answer.isDenied ? answer.why : [],
   );
+
   const [first] = problems;
   const message = first
     ? `${first.member ? `${first.member}: ` : ''}${first.message}`
@@ -63,6 +64,7 @@ export function summarizeRelease(facts: ReleaseSummaryInput): InspectedCluster {
     .toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const target = observed.statefulSet?.templateVersion;
   const leader = leaderOf(observed).name;
+
   const annotation = readChartAnnotation(set);
   const scheme = annotation?.security.startsWith('tls-') ? 'https' : 'http';
   const status = {
@@ -75,6 +77,7 @@ export function summarizeRelease(facts: ReleaseSummaryInput): InspectedCluster {
     ...(version === undefined ? {} : { version: `v${version}` }),
     ...(target === undefined ? {} : { targetVersion: `v${formatEtcdVersion(target)}` }),
   };
+
   return {
     cluster: { ...observed.cluster, status },
     specChangedAtMs: undefined,

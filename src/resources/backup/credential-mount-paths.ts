@@ -60,6 +60,7 @@ export function secretSourcesOf(
     blobKeys?.[file] === undefined && (blobKeys?.accountKey ?? blobKeys?.sasToken) !== undefined
       ? []
       : source(file, 'azure.credentialsSecret', blob, blobKeys?.[file], 'azure');
+
   return [
     ...source('accessKey', s3Field('s3.accessKeySecret'), aws ?? s3?.accessKeySecret, awsKeys?.accessKey),
     ...source('secretKey', s3Field('s3.secretKeySecret'), aws ?? s3?.secretKeySecret, awsKeys?.secretKey),

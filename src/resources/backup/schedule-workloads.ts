@@ -88,6 +88,7 @@ export function archiveDeployment(resolved: ResolvedBackup): AppliedObject<Deplo
     'app.kubernetes.io/component': 'archive',
     'app.kubernetes.io/instance': name,
   };
+
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',

@@ -34,6 +34,7 @@ export function defragCronJob(
     freeRatio: freeRatioOf(resolved),
     restarts: freeRatioAtStart(resolved) !== undefined,
   };
+
   const metadata = objectMetadata(resolved, uniqueNameEndingWith(names.cluster, '-defrag'), 'defrag');
   const { 'app.kubernetes.io/version': _version, ...labels } = metadata.labels ?? {};
   const template: CronJobSpec['jobTemplate'] = {
@@ -51,6 +52,7 @@ export function defragCronJob(
       settings,
     }),
   };
+
   return {
     apiVersion: 'batch/v1',
     kind: 'CronJob',

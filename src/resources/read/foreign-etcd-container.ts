@@ -32,6 +32,7 @@ export function readForeignEtcdContainer(podSpec: PodSpec | undefined): ForeignE
   const { containers = [], volumes = [] } = podSpec ?? {};
   const container = containers.find(({ name }) => name === 'etcd') ?? containers[0] ?? { name: 'etcd' };
   const { image = '', command = [], args = [], env = [], envFrom = [] } = container;
+
   const variableOf = (name: string) => env.findLast((each) => each.name === name);
   const variableFor = (flag: string) => variableOf(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
   const expand = (value: string | undefined) =>
@@ -45,6 +46,7 @@ export function readForeignEtcdContainer(podSpec: PodSpec | undefined): ForeignE
   const secretAt = (path: string | undefined) =>
     path === undefined ? undefined : findSecretEntry(container, volumes, path);
   const password = variableOf('ETCD_ROOT_PASSWORD')?.valueFrom?.secretKeyRef;
+
   return {
     name: container.name,
     image,

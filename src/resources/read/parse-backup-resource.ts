@@ -50,6 +50,7 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject<Unchecked
       : undefined;
   const precedes = metadata.annotations?.[SAFETY_BACKUP_ANNOTATION];
   const job = metadata.annotations?.[JOB_ANNOTATION];
+
   return {
     name: metadata.name,
     namespace: metadata.namespace ?? '',

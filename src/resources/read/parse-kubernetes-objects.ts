@@ -138,11 +138,13 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
   if (!parsed.success) {
     return undefined;
   }
+
   const { metadata, spec, status } = parsed.output;
   const ordinal = ordinalOfPodName(parts.cluster, metadata.name);
   if (ordinal === undefined) {
     return undefined;
   }
+
   const etcd = status?.containerStatuses?.find(({ name }) => name === parts.etcdContainer);
   const oomKill = [etcd?.state?.terminated, etcd?.lastState?.terminated].find(
     (end) => end?.reason === 'OOMKilled',
@@ -210,11 +212,13 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
   if (!parsed.success) {
     return undefined;
   }
+
   const { metadata, spec, status } = parsed.output;
   const ordinal = ordinalOfPodName(parts.claims, metadata.name);
   const hasVolume = spec?.volumeName != null || status?.capacity != null;
   const hasSource = spec?.dataSource != null || spec?.dataSourceRef != null;
   const isProvisioned = PROVISIONED.some((name) => metadata.annotations?.[name] != null);
+
   return ordinal === undefined
     ? undefined
     : {

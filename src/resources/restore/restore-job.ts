@@ -131,6 +131,7 @@ function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
     isSecure,
     replaces: resolved.isReplacing ? { cluster: cluster.name, members: membersOf(cluster, settings) } : null,
   };
+
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',

@@ -98,6 +98,7 @@ class ListWatcher<T> {
     const keys = new Set<string>();
     let corrections = 0;
     let continueToken: string | undefined;
+
     for (;;) {
       const query = { ...scope, limit: this.#pageLimit, continueToken };
       const page = await reader.list(type, query, this.#signal);
@@ -110,11 +111,13 @@ class ListWatcher<T> {
         await this.#fail('list', page);
         return undefined;
       }
+
       this.#options.onResponse();
       for (const object of page.value.items) {
         keys.add(keyOfObject(object));
         corrections += this.#put(object);
       }
+
       continueToken = page.value.continueToken;
       if (continueToken === undefined) {
         corrections += this.#notify(store.dropAllBut(keys));
@@ -164,6 +167,7 @@ class ListWatcher<T> {
     const timeoutSeconds = Math.max(1, Math.ceil(watchMs / 1_000));
     const query = { ...scope, ...position, timeoutSeconds, silenceMsMax: timing.silenceMsMax };
     let hasProgress = false;
+
     for await (const event of reader.watch(type, query, this.#signal)) {
       if (event.kind === 'ended') {
         return { how: event.how, hasProgress };
@@ -172,6 +176,7 @@ class ListWatcher<T> {
       if (nowMs() > untilMs) {
         return { how: { kind: 'closed' }, hasProgress: true };
       }
+
       if (event.kind === 'bookmark') {
         position.resourceVersion = event.resourceVersion;
         hasProgress = true;
@@ -185,6 +190,7 @@ class ListWatcher<T> {
         hasProgress = true;
       }
     }
+
     return { how: { kind: 'closed' }, hasProgress };
   }
 

@@ -89,6 +89,7 @@ function createPartition<T>(options: ReflectorOptions<T>, namespace: string | un
   const synced = Promise.withResolvers<void>();
   let isSynced = false;
   let lastResponseMs: number | undefined;
+
   return {
     namespace,
     store,

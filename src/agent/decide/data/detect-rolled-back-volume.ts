@@ -21,12 +21,14 @@ export function decideRolledBack(view: MemberView): Decision | undefined {
   ) {
     return undefined;
   }
+
   const from =
     rolledBackFrom(applied, volume.wal, logEnd) ??
     (isOneOfTwoVoters(view) ? undefined : databaseAheadOf(view));
   if (from === undefined) {
     return undefined;
   }
+
   const seen = `The volume has lost writes, or was rolled back to an earlier state: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
   return view.voters.kind === 'linearizable'
     ? {

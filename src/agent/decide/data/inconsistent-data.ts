@@ -38,6 +38,7 @@ export function resolveCorruptAlarm(
   if (!isCorrupt(status)) {
     return undefined;
   }
+
   const { hashCheck, corruptSinceMs } = view.history;
   const isAfterAlarm = hashCheck.checkedAtMs >= (corruptSinceMs ?? view.nowMs);
   switch (isAfterAlarm ? verdictOn(view, quorum) : 'unasked') {

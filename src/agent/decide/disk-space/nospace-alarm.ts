@@ -65,6 +65,7 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
   if (!isSpaceExhausted(status)) {
     return undefined;
   }
+
   const voters = votersOf(quorum.members);
   const known = reportsOf(view, voters);
   if (known.length < voters.length) {
@@ -73,6 +74,7 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
       'Defragmentation has not started, because some voters have not reported their database size.',
     );
   }
+
   const due = known.filter(
     (report) => isWorthDefragmenting(view, report, known) && hasSpaceForCopy(view, report),
   );
@@ -83,6 +85,7 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
   if (next !== undefined) {
     return waitAfterFailedDefrag(view, status, voters) ?? defragment(view, next);
   }
+
   // Leadership moves only to a smaller database, so that it cannot move back and forth.
   const [successor] = followers.toSorted((a, b) => a.reported.dbSizeBytes - b.reported.dbSizeBytes);
   if (
@@ -96,6 +99,7 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
       `etcd raised the NOSPACE alarm, and only the leader still needs defragmentation. Transferring leadership to member ${successor.voter.id} first.`,
     );
   }
+
   const short = findLowVolume(view, voters);
   return short !== undefined && known.every((voter) => isWellBelowQuota(view, voter))
     ? wait(

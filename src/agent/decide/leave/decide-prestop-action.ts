@@ -55,6 +55,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
       message: `The Pod's termination grace period is ending, so etcd must stop although this member has not left the cluster yet. The leader's agent will remove the member. If the other members have no quorum without it, scale the cluster to ${view.self.ordinal + 1} or more to bring it back.`,
     };
   }
+
   const memberId =
     view.etcd.kind === 'running' ? view.etcd.status.memberId : ownDataOn(view.volume)?.memberId;
   if (memberId !== undefined && mustLeaveSource(view)) {
@@ -64,6 +65,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
       ? { ...verdict, reason: 'LeavingSource', message }
       : verdict;
   }
+
   const stayReason = view.intent.known ? findReasonToStay(view.self, view.intent.value) : undefined;
   if (view.etcd.kind !== 'running') {
     return decideWithoutEtcd(view, view.etcd, stayReason !== undefined);
@@ -74,6 +76,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
       `Cannot determine whether this Pod is stopping for a restart or a scale-down (${view.intent.why}). Retrying the Kubernetes API.`,
     );
   }
+
   const { replicas } = view.intent.value;
   if (stayReason?.reason === 'StillWanted' && wouldTakeQuorumAlong(view, view.intent.value)) {
     const verdict = decideDeparture(view, replicas, view.etcd.status.memberId);
@@ -190,6 +193,7 @@ function findReasonToStay(self: Self, intent: Intent): StayReason | undefined {
       message: 'The cluster is hibernating (size 0). All members stay in the member list.',
     };
   }
+
   if (self.ordinal < intent.replicas) {
     return {
       transfersLeadership: true,
@@ -227,6 +231,7 @@ function decideRestart(
   if (!finding.found) {
     return waitForSuccessor(view, cause, 'no quorum confirms the member list');
   }
+
   const { quorum } = finding;
   const target = chooseNextLeader(view, quorum, self, (ordinal) => ordinal < replicas);
   if (target === undefined) {

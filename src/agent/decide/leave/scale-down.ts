@@ -22,6 +22,7 @@ export function decideDeparture(view: LeaveView, replicas: number, self: EtcdId)
       `This member cannot leave the cluster yet, because no quorum confirms the member list. ${finding.wait.message}`,
     );
   }
+
   const { quorum } = finding;
   const listed = quorum.members.find((member) => member.id === self);
   if (listed === undefined) {
@@ -33,6 +34,7 @@ export function decideDeparture(view: LeaveView, replicas: number, self: EtcdId)
       leaderUrl: quorum.leader.clientUrl,
     };
   }
+
   const risk = listed.isLearner ? undefined : riskOfLeaving(view, quorum, self, replicas);
   if (risk !== undefined) {
     // The leader's agent removes dead members after a scale-down, so the leader must be a member that stays (F41).

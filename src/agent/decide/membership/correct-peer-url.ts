@@ -20,6 +20,7 @@ export function decidePeerUrl(view: MemberView, status: EtcdStatus): Decision | 
   if (!finding.found || listed === undefined || view.ownName === 'unasked' || hasOwnPeerUrl(view, listed)) {
     return undefined;
   }
+
   const peerUrl = peerUrlOf(view.self.names, view.self.ordinal);
   const conflicting = finding.quorum.members.find(
     (member) => member !== listed && member.peerUrls.includes(peerUrl),
@@ -38,6 +39,7 @@ export function decidePeerUrl(view: MemberView, status: EtcdStatus): Decision | 
       `This member is listed with the peer URL ${urlsOf(listed)} instead of ${peerUrl}. Waiting for the Pod's DNS name to resolve to this Pod before updating the URL.`,
     );
   }
+
   return {
     kind: 'correct-peer-url',
     stage: 'serving',

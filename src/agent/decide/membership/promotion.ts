@@ -40,6 +40,7 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
       'This learner is promoted after etcd has opened its client port. After a snapshot, that can take 7 s.',
     );
   }
+
   const finding = findQuorum(view.voters);
   if (!finding.found) {
     return { ...finding.wait, stage: 'catching-up' };
@@ -49,6 +50,7 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
   if (mismatch !== undefined) {
     return mismatch;
   }
+
   const lag = quorum.leader.raftIndex - status.raftAppliedIndex;
   if (lag > PROMOTION_LAG_MAX) {
     return wait(
@@ -57,6 +59,7 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
       `This learner is catching up, and is ${lag} raft entries behind the leader. It is promoted to voter when it is at most ${PROMOTION_LAG_MAX} entries behind.`,
     );
   }
+
   return (
     (needsSourceContact(view) ? waitUntilSourceConnects(view) : waitUntilReachable(view, quorum)) ??
     waitForCutover(view, quorum) ??

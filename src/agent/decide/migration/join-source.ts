@@ -73,6 +73,7 @@ export function waitForMigrationTurn(view: MemberView, quorum: Quorum): Decision
   if (migration === undefined || isCommitted(migration)) {
     return undefined;
   }
+
   if (ordinal > votersBeforeCutover(migration)) {
     return wait(
       'gated',
@@ -80,6 +81,7 @@ export function waitForMigrationTurn(view: MemberView, quorum: Quorum): Decision
       'This member joins after the cutover of the migration is confirmed.',
     );
   }
+
   const voting = votersOf(quorum.members).map((member) => ordinalListed(names, member));
   const ahead = Array.from({ length: ordinal }, (_, lower) => lower).find((lower) => !voting.includes(lower));
   if (ahead !== undefined) {
@@ -89,6 +91,7 @@ export function waitForMigrationTurn(view: MemberView, quorum: Quorum): Decision
       `Waiting for ${memberNameOf(names, ahead)} to become a voter, because members join the source one at a time.`,
     );
   }
+
   const behind = learnersOf(quorum.members).find((member) => (ordinalListed(names, member) ?? 0) > ordinal);
   return (
     behind && {

@@ -61,6 +61,7 @@ function leaveSource({ self: { names } }: MemberView, quorum: Quorum, why: strin
       'The migration was aborted, and the source lists no member of this cluster.',
     );
   }
+
   const remaining = votersOf(quorum.members).filter(({ id }) => id !== next.id);
   const target = remaining.find((member) => isSourceMember(names, member) && responds(member));
   if (target === undefined || remaining.filter(responds).length < quorumOf(remaining.length)) {
@@ -70,6 +71,7 @@ function leaveSource({ self: { names } }: MemberView, quorum: Quorum, why: strin
       `Member ${next.id} cannot leave yet, because too few members of the source respond to keep a quorum. Start the members of the source.`,
     );
   }
+
   if (own.some(({ id }) => id === quorum.leader.id)) {
     const message = `${why} Transferring the leadership to ${target.name}.`;
     return {

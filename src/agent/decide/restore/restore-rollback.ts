@@ -27,6 +27,7 @@ export function decideRestoreRollback(view: MemberView): Decision | undefined {
   if (record?.phase !== 'Formed' || copy === undefined || isAnotherMember(marker, record)) {
     return undefined;
   }
+
   const { memberId, clusterId, place } = copy;
   if (view.voters.kind === 'linearizable' && !view.voters.members.some(({ id }) => id === memberId)) {
     return invalidateCopy(copy);
@@ -38,6 +39,7 @@ export function decideRestoreRollback(view: MemberView): Decision | undefined {
   if (serving !== undefined) {
     return serving;
   }
+
   // The marker is written first, so that the data is never in place without a marker that makes it valid.
   return marker?.generation === record.generation
     ? {

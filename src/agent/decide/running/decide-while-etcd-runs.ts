@@ -73,6 +73,7 @@ function decideSeal(
       'etcd is running as the first member of the new cluster. Waiting for its first linearizable read to succeed.',
     );
   }
+
   return {
     kind: 'seal',
     stage: 'forming',
@@ -204,15 +205,18 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
       settled(view, status)
     );
   }
+
   const correction = decidePeerUrl(view, status);
   if (correction?.kind === 'correct-peer-url') {
     return correction;
   }
+
   const first =
     defragBeforeReady(view, status) ?? pruneQuarantine(view, status) ?? protectVolume(view, status);
   if (first !== undefined) {
     return first;
   }
+
   const housekeeping =
     status.leaderId === status.memberId ? decideLeaderMaintenance(view, status) : undefined;
   return (

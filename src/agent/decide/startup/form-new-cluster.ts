@@ -62,6 +62,7 @@ export function decideForming(
       waitForRestoreSpace(view) ?? claimSeed(view, record, resourceVersion, marker, record.seed.attempt + 1)
     );
   }
+
   if (!isSeedOf(marker, record)) {
     return {
       kind: 'write-marker',
@@ -84,6 +85,7 @@ export function decideForming(
     // stale read must not start a second cluster with the token of the first.
     return claimSeed(view, record, resourceVersion, marker, record.seed.attempt + 1);
   }
+
   const source = versionedRecordOf(view)?.restore;
   if (source?.generation === record.generation) {
     return {
@@ -121,6 +123,7 @@ function waitForSeedTurn(view: MemberView): Decision | undefined {
           `Waiting for ${memberNameOf(view.self.names, chosen)} to create the recovered cluster, because the recovery uses the data on its volume.`,
         );
   }
+
   if (view.self.ordinal === 0 || isLeftOut(view, 0)) {
     return undefined;
   }
@@ -139,6 +142,7 @@ function waitForSeedTurn(view: MemberView): Decision | undefined {
       `Waiting for ${memberNameOf(view.self.names, 0)} to create the cluster. This member joins afterward.`,
     );
   }
+
   const dueMs = TIMEOUTS_MS.seedPerOrdinal * view.self.ordinal;
   return waitedMs(view, 'forming') < dueMs
     ? wait(

@@ -74,6 +74,7 @@ function decideListed(
       leaderUrl: quorum.leader.clientUrl,
     };
   }
+
   const peerUrl = peerUrlOf(view.self.names, view.self.ordinal);
   if (!listed.peerUrls.includes(peerUrl)) {
     // etcd starts only with the listed URL, and a learner's URL must not be changed (etcd-io/etcd#21736).
@@ -98,6 +99,7 @@ function decideListed(
       `Registered as learner ${listed.id}. Recording the member ID in the marker file on the volume.`,
     );
   }
+
   return decideFirstStart(view, record, quorum, listed);
 }
 

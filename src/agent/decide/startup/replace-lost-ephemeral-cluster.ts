@@ -22,6 +22,7 @@ export function replaceLostCluster(view: MemberView, marker: Marker): Decision |
   if (record?.phase !== 'Formed' || hold?.generation === record.generation || !mayHaveLostAllData(view)) {
     return undefined;
   }
+
   const { names, ordinal, podUid } = view.self;
   const holders = ordinalsOf(ORDINAL_MAX + 1)
     .filter((other) => other !== ordinal && mayHoldData(view, other))
@@ -33,6 +34,7 @@ export function replaceLostCluster(view: MemberView, marker: Marker): Decision |
         : `No Pod has the data. Waiting for ${memberNameOf(names, 0)} to create an empty cluster.`;
     return wait('gated', 'PeersUnreachable', `No voter responds. ${next}`);
   }
+
   const { clusterUid, generation, maxLearners, clusterId } = record;
   return {
     kind: 'claim-seed',

@@ -78,12 +78,14 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
   if (cluster === undefined || uid === undefined) {
     return undefined;
   }
+
   const part = (type: ResourceType, child: string): CachedPart | undefined =>
     views.child(type, namespace, child)?.part;
   const setPart = part(STATEFUL_SET, name);
   const set = setPart?.kind === 'set' ? setPart.value : undefined;
   const check = part(CLAIM, volumeCheckNameOf(name));
   const record = part(CONFIG_MAP, objectNamesOf(name).formation);
+
   const claims = ORDINALS.flatMap((ordinal) => {
     const claim = part(CLAIM, claimNameOf(name, ordinal));
     return claim?.kind === 'claim' ? [claim.value] : [];
@@ -92,6 +94,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     const pod = part(POD, podNameOf(name, ordinal));
     return pod?.kind === 'pod' ? [pod.value] : [];
   });
+
   const nowMs = Date.parse(clock.timestamp());
   const schedules = deps.schedules?.of(key) ?? [];
   const clusterCreatedAtMs = Date.parse(cluster.metadata.creationTimestamp ?? '');

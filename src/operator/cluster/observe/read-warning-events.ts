@@ -122,6 +122,7 @@ export class Warnings {
     if (before !== undefined && nowMs < before.dueMs) {
       return { againAfterMs: before.dueMs - nowMs };
     }
+
     const sinceMs = before?.sinceMs ?? nowMs;
     const stuckMs = nowMs - sinceMs;
     const clearMs = this.#clearMs.get(cluster) ?? Number.NEGATIVE_INFINITY;
@@ -132,6 +133,7 @@ export class Warnings {
           [uid, await readNewestWarning(this.#reader, namespace, uid, oldestMs, signal)] as const,
       ),
     );
+
     const againAfterMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, stuckMs / 2));
     const problems = new Map(
       found.flatMap(([uid, problem]) => (problem === undefined ? [] : [[uid, problem]])),

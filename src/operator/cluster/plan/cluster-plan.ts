@@ -87,6 +87,7 @@ function whyBlocked(
   if (cluster.metadata.deletionTimestamp !== undefined) {
     return { reason: 'Deleting', message: 'The cluster is being deleted.' };
   }
+
   const { fault } = cluster;
   if (fault !== undefined) {
     return invalid(`${fault.field} ${fault.message}`);
@@ -99,12 +100,14 @@ function whyBlocked(
   if (broken !== undefined) {
     return invalid(`${broken.field}: ${broken.message}`);
   }
+
   const { version = DEFAULT_ETCD_VERSION } = cluster.spec;
   if (parseEtcdVersion(version) === undefined) {
     return invalid(
       `spec.version: "${version}" is not a valid etcd version; use a version such as ${DEFAULT_ETCD_VERSION}`,
     );
   }
+
   const migration = migrationOfCluster({ record });
   if (
     migration !== undefined &&
@@ -116,6 +119,7 @@ function whyBlocked(
       'spec.migration was removed before the cutover. Put the field back, or delete this EtcdCluster, which aborts the migration',
     );
   }
+
   if (unbuildable !== undefined) {
     return unbuildable;
   }

@@ -62,6 +62,7 @@ function volumesToAdopt(
       problem: `The volumes hold data of more than one cluster. Specify the cluster ID to adopt, for example: ${commandFor(observed, ids[0] ?? '')}.`,
     };
   }
+
   const volumes = found.filter(({ data }) => data.clusterId === clusterId);
   const unread = [...unreported, ...unreadable];
   if (unread.length > 0) {
@@ -75,6 +76,7 @@ function volumesToAdopt(
     ];
     return { problem: sentences.flat().join(' ') };
   }
+
   if (volumes.length > 0) {
     return volumes;
   }

@@ -32,6 +32,7 @@ export function planAppliedIndexes(observed: ObservedCluster): AppliedPlan {
   if (record.kind !== 'present' || record.record.phase !== 'Formed' || voters.length === 0) {
     return { kind: 'none' };
   }
+
   const { clusterId } = record.record;
   const before = record.applied?.clusterId === clusterId ? record.applied : undefined;
   const blank: AppliedIndexRecord = { clusterId, notedAt: timestampOf(nowMs), indexes: {} };
@@ -41,10 +42,12 @@ export function planAppliedIndexes(observed: ObservedCluster): AppliedPlan {
       ? { kind: 'none' }
       : { kind: 'record', note: blank };
   }
+
   const index = commonRollbackIndex(observed, voters.length);
   if (index !== undefined) {
     return { kind: 'reset', note: blank, index };
   }
+
   const reports = observed.pods
     .flatMap((pod) => reportOf(pod, clusterId) ?? [])
     .filter(({ memberId }) => voters.some(({ id }) => id === memberId));
@@ -54,6 +57,7 @@ export function planAppliedIndexes(observed: ObservedCluster): AppliedPlan {
   if (!changed.some(({ pod }) => isOld || !mayServe(observed, pod))) {
     return { kind: 'none' };
   }
+
   const unchanged = Object.entries(before?.indexes ?? {}).filter(([memberId]) =>
     voters.some(({ id }) => id === memberId),
   );

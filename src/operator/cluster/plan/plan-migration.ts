@@ -69,6 +69,7 @@ function inputOf(
   if (migration === undefined || record.kind !== 'present' || record.record.phase === 'Blocked') {
     return undefined;
   }
+
   const {
     action = 'Join',
     endpoints = migration.endpoints,
@@ -76,6 +77,7 @@ function inputOf(
   } = cluster.spec.migration ?? {};
   const size = isFrozenForMigration(observed) ? migrationSizeOf(observed) : desiredSizeOf(observed);
   const pods = ordinalsOf(size).map((ordinal) => observed.pods.find((pod) => pod.ordinal === ordinal));
+
   const facts: MigrationFacts = {
     nowMs,
     endpoints,
@@ -175,6 +177,7 @@ function checkFromAllPods(
       message: `A migration needs at least ${FAULT_TOLERANT_VOTERS_MIN} new members. Increase spec.size.`,
     };
   }
+
   const results = pods.map((pod, ordinal): MigrationFacts['source'] => {
     const status = pod !== undefined && isCurrent(observed, pod) ? freshStatus(observed, pod) : undefined;
     if (
@@ -188,12 +191,14 @@ function checkFromAllPods(
         message: `Waiting for ${name} to check the source. ${reportOf(observed, pod)}`,
       };
     }
+
     const { report } = status.source;
     const failed = checkSource(report, targetOf(observed, pod, status)).find(({ isPassed }) => !isPassed);
     return failed === undefined && report.kind === 'surveyed'
       ? { passed: report }
       : { reason: 'SourceUnfit', message: `${failed?.message} Nothing was changed.` };
   });
+
   const waits = results.filter((result) => 'reason' in result);
   return (
     waits.find(({ reason }) => reason === 'SourceUnfit') ??

@@ -42,6 +42,7 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
       `The annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} are both set and conflict with each other. Remove one of them.`,
     );
   }
+
   const survey = surveyVolumes(observed);
   const { resourceVersion } = record;
   if (discard !== undefined) {
@@ -56,6 +57,7 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
   if (adopt === undefined) {
     return awaitDecision(observed, survey);
   }
+
   const next = planAdoption(observed, survey, adopt);
   if ('problem' in next) {
     return waiting(`${next.problem} ${survey.text}`.trimEnd());

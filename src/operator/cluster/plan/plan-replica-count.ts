@@ -28,16 +28,19 @@ export function planReplicaCount(observed: ObservedCluster, isVersionRolling: bo
   if (desired > 0 && formationOf(observed) === 'Blocked') {
     return planSurvey(observed, desired);
   }
+
   const returning = desired > 0 && current > 0 && planReturn(observed, Math.max(current, desired));
   if (returning) {
     return returning;
   }
+
   if (desired === 0 || desired === current) {
     return { replicas: desired };
   }
   if (current === 0) {
     return planStart(observed, desired);
   }
+
   const shrunk = desired < current ? planScaleDown(observed, current, desired) : { replicas: desired };
   if (shrunk.blocked !== undefined && shrunk.replicas === current) {
     return shrunk;

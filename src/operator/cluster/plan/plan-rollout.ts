@@ -60,6 +60,7 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
   if (updateRevision === null || statefulSet.deleting) {
     return { kind: 'unseen' };
   }
+
   const outdated = pods.filter((pod) => pod.ordinal < replicas && pod.revision !== updateRevision);
   const broken = findEarlyReplacement(observed, outdated);
   if (broken !== undefined) {
@@ -69,11 +70,13 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
       'The Pod is unhealthy, so the rollout does not wait for the other members',
     );
   }
+
   const [due, why] = outdated.length > 0 ? [outdated, OUTDATED] : [restart, TOO_OLD];
   const next = followersFirst(observed, due)[0];
   if (next === undefined) {
     return { kind: 'complete' };
   }
+
   const waits = isFrozenForMigration(observed)
     ? whyMigrationKeepsPod(observed, next)
     : whyNotNext(observed, due);

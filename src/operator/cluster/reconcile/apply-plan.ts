@@ -107,6 +107,7 @@ export async function applyClusterPlan(
         : blockedBy(problem);
     return { tls, step: 'certificates', end };
   }
+
   const spec = specForVersion(cluster.spec, version, observed.statefulSet?.templateImage);
   const source = {
     name,
@@ -121,14 +122,17 @@ export async function applyClusterPlan(
   if ('reason' in resolved) {
     return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } }; // prose-check: allow
   }
+
   const upgrade = deps.upgrades.decide(observed, plan, resolved);
   const context: ReconcileContext = { ...deps, observed, plan, resolved, upgrade };
   const result = await runSteps(STEPS, context, signal);
+
   // These run regardless of the result of the steps, because etcd may be serving anyway.
   const recorded = await runSteps([['applied-indexes', recordAppliedIndexes]], context, signal);
   const checked = await runSteps([['volume-check', checkNewVolume]], context, signal);
   const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
   const { end, againAtMs } = await reconcileConnections(deps, context, { tls, auth }, signal);
+
   const stopped = [result, recorded, { step: 'connection-secrets', end }].find(
     (each) => each.end.kind !== 'continue',
   );

@@ -85,6 +85,7 @@ async function runJob(
     const created = found.kind === 'not-found' ? await records.create(JOB, job, signal) : found;
     return created.kind === 'done' ? POLL : asCheckFailure(failed(title, created));
   }
+
   if (!isManagedForCluster(found.value, observed.name)) {
     return blockedBy(nameTaken(title));
   }
@@ -97,6 +98,7 @@ async function runJob(
     const marked = await writer.apply(CLAIM, { metadata }, signal, FIELD_MANAGER);
     return unlessChanged(`PersistentVolumeClaim ${check.name}`, marked);
   }
+
   const isYoung = observed.nowMs - check.createdAtMs <= POD_STARTS_MS;
   const obstacle = isYoung ? undefined : await findObstacle(context, check, found.value, signal);
   return obstacle === undefined ? POLL : checkFailure(obstacle);

@@ -86,6 +86,7 @@ export const ensureRecord: ReconcileStep = async (context, signal) => {
   if (observed.record.kind === 'present') {
     return CONTINUE;
   }
+
   const old = await findOldVolumes(context, signal);
   if ('kind' in old) {
     return old;
@@ -96,10 +97,12 @@ export const ensureRecord: ReconcileStep = async (context, signal) => {
       'the formation record is missing (the ConfigMap that states whether the cluster was ever created), and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
     return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
   }
+
   const similar = record.phase === 'Formed' ? CONTINUE : await waitForSimilarPvcs(context, signal);
   if (similar.kind !== 'continue') {
     return similar;
   }
+
   const object = formationConfigMap(resolved, record, migrationEntryOf(observed, record));
   const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
   const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
@@ -124,6 +127,7 @@ async function checkExistingRecord(
   if (found.kind !== 'done') {
     return failed('the formation ConfigMap', found);
   }
+
   if (isKeptByChart(found.value, observed.name)) {
     const set = await reader.read(STATEFUL_SET, { namespace, name: observed.name }, signal);
     if (set.kind !== 'not-found') {

@@ -71,6 +71,7 @@ export async function reconcileClusterAuth(
     // the next operator then knows that authentication may be on.
     return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
   }
+
   const { key, namespace, name, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
   const request: AuthReconcileRequest = {
@@ -84,6 +85,7 @@ export async function reconcileClusterAuth(
     metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
     identity: () => deps.certificates.identities.asRoot(key),
   };
+
   const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(request, signal);
   return { result: resultOf(deps, observed, outcome), changes, againAtMs };
 }
@@ -154,6 +156,7 @@ export async function reconcileConnections(
   if (statefulSet === undefined || (!usesSecrets && connectionSecret === undefined)) {
     return { end: CONTINUE };
   }
+
   if (auth.changes.length > 0) {
     connections.forget(key);
   }
@@ -169,6 +172,7 @@ export async function reconcileConnections(
     metadataOf: (name) => objectMetadata(resolved, name),
   };
   const certificates = [resolved.tls?.trust.client, tls.result.expiries];
+
   const outcome = await connections.reconcile(key, request, certificates, signal);
   switch (outcome.kind) {
     case 'written':

@@ -111,12 +111,14 @@ async function backUpSource(context: StepContext, signal: AbortSignal): Promise<
   if (skipBackup === true) {
     return undefined;
   }
+
   const operationId = operationIdOf('before-migration', uid);
   const backup = await ensureSafetyBackup(
     context,
     { namespace, cluster, operationId, templateName, nowMs },
     signal,
   );
+
   const name = safetyBackupName(cluster, operationId);
   const skip = 'If you have taken a backup yourself, set spec.migration.skipBackup to true.';
   switch (backup?.kind) {

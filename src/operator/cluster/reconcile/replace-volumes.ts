@@ -204,15 +204,18 @@ async function findLostVolume(
   if (found.kind !== 'done' || found.value.metadata.uid !== claim.uid || typeof volumeName !== 'string') {
     return undefined;
   }
+
   const volume = await reader.read(VOLUME, { name: volumeName }, signal);
   const labelSelector = volume.kind === 'done' ? nodeOfVolume(volume.value, claim.uid) : undefined;
   if (labelSelector === undefined) {
     return undefined;
   }
+
   const nodes = await listAllPages(reader, NODE, { labelSelector, limit: 2, enoughMatches: 2 }, signal);
   if (nodes.kind !== 'done' || nodes.value.length > 1) {
     return undefined;
   }
+
   const [node] = nodes.value;
   if (node === undefined) {
     const isMissing = nowMs - pod.createdAtMs >= NODE_MISSING_MS;

@@ -74,10 +74,12 @@ export const beginRecovery: ReconcileStep = async ({ observed, records }, signal
   if (recovery === undefined || formed === undefined || recovery.generation !== formed.generation + 1) {
     return CONTINUE;
   }
+
   const restore = recoveryNameOf(name, recovery.generation, recovery.attempt);
   if (hasFinished(observed, restore)) {
     return CONTINUE;
   }
+
   const spec = restoreSpecOf(
     { clusterName: name, clusterID: formed.clusterId },
     recovery,
@@ -87,6 +89,7 @@ export const beginRecovery: ReconcileStep = async ({ observed, records }, signal
     const message = `Cannot recover from a backup: ${name} has no backup schedule, and spec.recovery.backupName is not set. Set it to the name of an EtcdBackup, or set spec.recovery.from to Survivor.`;
     return blockedBy({ reason: 'SpecInvalid', message });
   }
+
   const { apiVersion, kind } = ETCD_RESTORE;
   const metadata = {
     name: restore,
@@ -98,6 +101,7 @@ export const beginRecovery: ReconcileStep = async ({ observed, records }, signal
     ownerReferences: [ownerReferenceOf(name, uid)],
   };
   const object: CustomObject<EtcdRestore> = { apiVersion, kind, metadata, spec };
+
   const created = await records.create(ETCD_RESTORE, object, signal);
   return created.kind === 'done' || created.kind === 'conflict'
     ? CONTINUE

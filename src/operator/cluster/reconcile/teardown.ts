@@ -101,10 +101,12 @@ async function finalBackup(
   ) {
     return undefined;
   }
+
   const request = { namespace, cluster: name, operationId: operationIdOf('end', uid), templateName, nowMs };
   if (statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas !== 0) {
     return ensureSafetyBackup(context, request, signal);
   }
+
   const found = await context.reader.read(
     ETCD_BACKUP,
     { namespace, name: safetyBackupName(name, request.operationId) },
@@ -119,6 +121,7 @@ async function finalBackup(
   if (result !== undefined && result.kind !== 'under-way') {
     return result;
   }
+
   const isHibernated = cluster.spec.size === 0 || statefulSet?.replicas === 0;
   const why = isHibernated
     ? 'the cluster is hibernated, so no member is running to take a backup from'

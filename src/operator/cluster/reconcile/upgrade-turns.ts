@@ -73,12 +73,14 @@ export class UpgradeTurns {
       blocker: this.#blocker(),
       failing: this.#find('failing'),
     };
+
     const isQueued = need === 'ready' && this.#freeTurns() <= 0;
     // A template that may be failing elsewhere, or that the administrator holds back, is not a repair.
     const isHeld =
       need === 'unhealthy' || (need === 'broken' && (before.blocker !== undefined || this.#limit === 0));
     setMembership(this.#ready, cluster, isQueued);
     setMembership(this.#unhealthy, cluster, isHeld);
+
     if (need === 'failing') {
       this.#turns.set(cluster, need);
     } else if (need === 'rolling' || (need === 'ready' && !isQueued)) {
@@ -88,6 +90,7 @@ export class UpgradeTurns {
       this.#turns.delete(cluster);
       this.#turnSinceMs.delete(cluster);
     }
+
     if (before.blocker !== this.#blocker() || before.failing !== this.#find('failing')) {
       // The status of every waiting cluster changes.
       this.#wakeReady(this.#ready.size);

@@ -56,6 +56,7 @@ export function clusterStatus(
   const message = messageOf(observed, plan, findings);
   const migration = describeMigration(observed, plan);
   const lastBackupMs = lastBackupMsOf(observed);
+
   return {
     phase: clusterPhase(observed, plan, findings),
     size: desiredSizeOf(observed),
@@ -151,12 +152,14 @@ export function clusterPhase(
   if (formationOf(observed) !== 'Formed') {
     return 'Creating';
   }
+
   if (isRunning(findings)) {
     return 'Running';
   }
   if (isUpgrading(observed, plan)) {
     return 'Upgrading';
   }
+
   const before = observed.cluster.status?.phase ?? 'Creating';
   if (before === 'Creating' && (generationOf(observed) ?? 1) === 1) {
     return 'Creating';

@@ -43,6 +43,7 @@ export function withMigration(
   if (status === undefined || formationOf(observed) === 'Blocked') {
     return findings;
   }
+
   const step = { reason: status.reason as MigrationReason, message: status.message };
   const other = plan.blocked ?? plan.problem;
   const hasOnlyCopy = status.state === 'Retiring' || status.reason === 'SourceDataLost';
@@ -52,6 +53,7 @@ export function withMigration(
     message: 'The source of the migration is still part of the cluster.',
   } as const;
   const loss = hasOnlyCopy ? {} : expected;
+
   return findings.map((finding): Finding => {
     switch (finding.type) {
       case 'Available':

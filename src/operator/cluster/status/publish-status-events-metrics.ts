@@ -67,17 +67,20 @@ export async function reportClusterState(
     selector: selectorTextOf(name),
     clientPort: PORTS.client,
   });
+
   const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
   const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
   deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
   deps.metrics.setStats(namespace, name, computeMetricValues(observed, reconciled, status));
   deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
   deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
+
   const before = observed.cluster.status;
   const change = statusChange(before, status, observed.nowMs, deps.uncachedWrites.statusWrittenMs(key));
   if (change.kind !== 'write') {
     return { kind: 'reported', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
   }
+
   const { apiVersion, kind } = observed.cluster;
   const object: CustomObject<EtcdCluster> = {
     apiVersion,
@@ -89,6 +92,7 @@ export async function reportClusterState(
   if (outcome.kind !== 'done') {
     return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
   }
+
   deps.uncachedWrites.recordStatus(key, outcome.value, change.status, observed.nowMs);
   recordEvents(deps, observed, clusterEvents(before, change.status));
   return { kind: 'reported', againAfterMs: undefined };

@@ -30,7 +30,7 @@ async function anOperator(t: TestContext) {
   const common = { secrets: records, issuer: { ca: issueCa, leaf: issueLeaf }, nowMs: () => nowMs };
   const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
   const deps = {
-    certificates: new CertificateReconciler({ ...common, writer, random: seededRandom }),
+    reconciler: new CertificateReconciler({ ...common, writer, random: seededRandom }),
     identities: new OperatorClientCertificates(common),
     clusterDomain: 'cluster.local',
     secretsAccess: undefined,

@@ -69,6 +69,7 @@ function available(observed: ObservedCluster, plan: Reconciled): Verdict {
       `The cluster has quorum, and ${serving.map(({ name }) => name).join(', ')} ${verb} serving clients.`,
     );
   }
+
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
     return verdict('False', failure.reason, failure.message);
@@ -83,6 +84,7 @@ function available(observed: ObservedCluster, plan: Reconciled): Verdict {
       )
     );
   }
+
   const report =
     whyPodsAreMissing(observed)?.message ??
     describeSurvey(observed) ??
@@ -101,6 +103,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
   if (failure !== undefined) {
     return verdict('False', failure.reason, failure.message);
   }
+
   const size = desiredSizeOf(observed);
   const serving = servingPods(observed).length;
   if (size === 0) {
@@ -114,16 +117,19 @@ function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
           `Waiting for ${length === 1 ? '1 Pod' : `${length} Pods`} to terminate.`,
         );
   }
+
   const change = changeInProgress(observed, plan);
   if (change !== undefined) {
     return verdict('False', 'RollingOut', change);
   }
+
   const { members, source } = membershipOf(observed);
   const isListed = source === 'none' || (members.length === size && members.every(mayVote));
   const listed = source === 'none' ? 'the member list is not known' : `the member list has ${members.length}`;
   if (serving !== size || observed.pods.length !== size || !isListed) {
     return verdict('False', 'NotAsWanted', `${serving} of ${size} desired members are serving; ${listed}.`);
   }
+
   const rejected = whyWritesAreRejected(observed);
   if (rejected !== undefined) {
     return verdict('False', 'WritesRefused', rejected);
@@ -132,6 +138,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
   if (!auth.matchesSpec) {
     return verdict('False', auth.reason, auth.message);
   }
+
   const summary =
     source === 'none'
       ? `All ${size} members are serving; ${listed}.`

@@ -94,9 +94,11 @@ function remedyOf(observed: ObservedCluster): string {
   if (loss.nextRecovery === undefined) {
     return `A recovery is running. To see its progress, run \`kubectl --namespace ${namespace} get etcdrestore ${loss.restore} -o yaml\`.`;
   }
+
   const { survivor, warning = [] } = survivorToName(observed) ?? {};
   const recovery = { ...recoveryFields(observed, loss.nextRecovery), ...(survivor && { survivor }) };
   const command = recoveryCommand(observed, recovery);
+
   if (adoptionOfCluster(observed)?.rebuildFrom !== undefined) {
     return `If the rebuild from the data of ${survivor} has failed or was canceled, repeat it: ${command}.`;
   }

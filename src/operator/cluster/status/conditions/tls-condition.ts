@@ -22,6 +22,7 @@ export function tlsCondition(
   if (result?.problem !== undefined) {
     return { status: 'False', ...result.problem };
   }
+
   const goal = tlsGoalOf(observed.cluster.spec.security);
   const now = mode ?? PLAIN;
   if (!isSameMode(now, goal)) {
@@ -42,6 +43,7 @@ export function tlsCondition(
       'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
     );
   }
+
   const expiring = expiryCondition(
     result?.expiries ?? [],
     observed.nowMs,
@@ -50,6 +52,7 @@ export function tlsCondition(
   if (expiring !== undefined) {
     return expiring;
   }
+
   if (goal.client === 'optional') {
     return verdict('False', 'PasswordsUnencrypted', PASSWORDS_UNENCRYPTED);
   }
@@ -104,6 +107,7 @@ export function expiryCondition(
   if (first === undefined) {
     return undefined;
   }
+
   const leftMs = first.notAfterMs - nowMs;
   const isUserProvided =
     userSecret !== undefined && (first.certificate === 'server' || first.certificate === 'peer');
@@ -112,6 +116,7 @@ export function expiryCondition(
     ? 'Store a new certificate in that Secret; members reload it within two minutes.'
     : REMEDY;
   const until = timestampOf(first.notAfterMs);
+
   if (leftMs < 0) {
     const message = `${what} expired on ${until} and is no longer accepted. ${remedy}`;
     return verdict('False', 'CertificateExpired', message);
