@@ -278,7 +278,7 @@ async function retireEarlierRevisions(
   isRollback: boolean,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { api, config, logger } = context;
+  const { config, logger } = context;
   const { annotation, data, nowMs } = observed;
   const jobs = await listSetupJobs(context, signal);
 
@@ -300,6 +300,16 @@ async function retireEarlierRevisions(
     return false;
   }
 
+  await deleteSetupJobs(context, observed, jobs, signal);
+  return true;
+}
+
+async function deleteSetupJobs(
+  { api, config }: ChartContext,
+  { annotation, restores }: ObservedRelease,
+  jobs: readonly LiveObject<Job>[],
+  signal: AbortSignal,
+): Promise<void> {
   // Helm may fail after this hook, or may have timed out already. Only the current Job can then finish its restore.
   const isCurrentNeeded = annotation?.setupJob === config.setupJob || restores.active !== undefined;
   for (const job of jobs) {
@@ -313,7 +323,6 @@ async function retireEarlierRevisions(
       );
     }
   }
-  return true;
 }
 
 async function listSetupJobs(

@@ -8,6 +8,7 @@ import { connectionKeysOf } from '../api/connection-secret-keys.ts';
 import { newPassword, passwordIn, whyUnusable } from '../cluster/auth/passwords.ts';
 import { newSigningKey, signingKeyProblem } from '../cluster/auth/signing-keys.ts';
 import { ROOT } from '../model/etcd-auth.ts';
+import type { AppliedMetadata } from '../resources/applied-object-types.ts';
 import { type Connection, connectionSecret, opaqueSecret } from '../resources/connection-secret.ts';
 import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
@@ -20,6 +21,7 @@ import {
   withEntries,
 } from '../resources/published-password.ts';
 import { isUnformed } from './check-change.ts';
+import type { ChartConfig } from './config.ts';
 import { ChartError, chartNamesOf, hasTls, keptMetadataOf } from './config.ts';
 import { type ChartContext, readObject, readOwnSecret, storeSecret, type WriteMode } from './job-context.ts';
 import type { ReleaseFacts } from './observe-release.ts';
@@ -71,9 +73,7 @@ export async function writeSecrets(
     tlsFiles: client && dataIn(client),
   };
 
-  const kept = keptMetadataOf(config, names.connectionSecret);
-  const key = connectionKeysOf(config.connectionKeys).password;
-  const metadata = { ...kept, annotations: { ...kept.annotations, [PASSWORD_KEY_ANNOTATION]: key } };
+  const metadata = connectionMetadataOf(config);
   await storeSecret(
     context,
     before,
@@ -82,6 +82,12 @@ export async function writeSecrets(
     isNew ? 'update' : mode,
   );
   return missing ?? keyProblem;
+}
+
+function connectionMetadataOf(config: ChartConfig): AppliedMetadata {
+  const kept = keptMetadataOf(config, chartNamesOf(config.name).connectionSecret);
+  const key = connectionKeysOf(config.connectionKeys).password;
+  return { ...kept, annotations: { ...kept.annotations, [PASSWORD_KEY_ANNOTATION]: key } };
 }
 
 /** Returns neither field if authentication is disabled. */

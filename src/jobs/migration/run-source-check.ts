@@ -28,6 +28,7 @@ import {
   type SourceCheckResult,
   sourceCheckConfigSchema,
 } from '../../resources/source-check-pod.ts';
+import type { HttpClient } from '../../runtime/http-client.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { TLS_FILES, type TlsMaterial } from '../../runtime/tls-material.ts';
@@ -73,17 +74,9 @@ export async function runSourceCheck(
   }
 
   const http = createHttpClient({ identity: () => credentials.material ?? identity });
-  const metrics = await http.send({ url: `${endpoints[0]}/metrics`, timeoutMs: TIMEOUT_MS }, signal);
-  const quota =
-    metrics.kind === 'answered'
-      ? /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics.body)?.[1]
-      : undefined;
+  const quota = await readQuota(http, endpoints, signal);
 
-  const server = createServer((socket) => {
-    logger.info({ connectionFrom: socket.remoteAddress }, 'peer port reached');
-    socket.destroy();
-  });
-  await once(server.listen(PORTS.peer), 'listening');
+  await listenOnPeerPort(logger);
 
   const result: SourceCheckResult = {
     report,
@@ -93,6 +86,26 @@ export async function runSourceCheck(
   };
   logger.info({ result }, 'source checked');
   await once(signal, 'abort');
+}
+
+async function readQuota(
+  http: HttpClient,
+  endpoints: readonly string[],
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const metrics = await http.send({ url: `${endpoints[0]}/metrics`, timeoutMs: TIMEOUT_MS }, signal);
+  return metrics.kind === 'answered'
+    ? /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics.body)?.[1]
+    : undefined;
+}
+
+/** Logs each connection, from which the plugin learns whether the source can reach a new Pod. */
+async function listenOnPeerPort(logger: Logger): Promise<void> {
+  const server = createServer((socket) => {
+    logger.info({ connectionFrom: socket.remoteAddress }, 'peer port reached');
+    socket.destroy();
+  });
+  await once(server.listen(PORTS.peer), 'listening');
 }
 
 function hasProblem(report: SourceReport): boolean {

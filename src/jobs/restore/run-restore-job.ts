@@ -91,10 +91,7 @@ export async function runRestoreJob(
     const job = { reason: 'DataReady', message: await summaryOf(config, copy, signal) };
 
     if (config.rehearsedSinceMs !== undefined) {
-      const { dataAgeSeconds } = before?.backup ?? {};
-      const durationSeconds = Math.max(0, Math.round((Date.now() - config.rehearsedSinceMs) / 1_000));
-      const result = { time: timestampOf(Date.now()), revision: copy.revision, durationSeconds };
-      await report({ job, rehearsal: dataAgeSeconds === undefined ? result : { ...result, dataAgeSeconds } });
+      await report({ job, rehearsal: rehearsalResultOf(config.rehearsedSinceMs, copy.revision, before) });
       return;
     }
     if (config.takeoverTime !== undefined) {
@@ -119,6 +116,17 @@ export async function runRestoreJob(
   throw new Error(
     'the restore Job received a termination signal and stopped serving the restored data to the cluster',
   );
+}
+
+function rehearsalResultOf(
+  sinceMs: number,
+  revision: number,
+  before: EtcdRestoreStatus | undefined,
+): NonNullable<EtcdRestoreStatus['rehearsal']> {
+  const { dataAgeSeconds } = before?.backup ?? {};
+  const durationSeconds = Math.max(0, Math.round((Date.now() - sinceMs) / 1_000));
+  const result = { time: timestampOf(Date.now()), revision, durationSeconds };
+  return dataAgeSeconds === undefined ? result : { ...result, dataAgeSeconds };
 }
 
 async function serve(

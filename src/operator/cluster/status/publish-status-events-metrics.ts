@@ -5,7 +5,9 @@ import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import type { CustomObject } from '../../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
+import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import type { EtcdCluster } from '../../../api/types/etcd-cluster.ts';
+import { findCondition } from '../../../cluster/status-conditions.ts';
 import { selectorTextOf } from '../../../resources/labels.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
@@ -67,13 +69,7 @@ export async function reportClusterState(
     selector: selectorTextOf(name),
     clientPort: PORTS.client,
   });
-
-  const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
-  const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
-  deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
-  deps.metrics.setStats(namespace, name, computeMetricValues(observed, reconciled, status));
-  deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
-  deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
+  updateMetrics(deps, observed, reconciled, status);
 
   const before = observed.cluster.status;
   const change = statusChange(before, status, observed.nowMs, deps.uncachedWrites.statusWrittenMs(key));
@@ -96,6 +92,21 @@ export async function reportClusterState(
   deps.uncachedWrites.recordStatus(key, outcome.value, change.status, observed.nowMs);
   recordEvents(deps, observed, clusterEvents(before, change.status));
   return { kind: 'reported', againAfterMs: undefined };
+}
+
+function updateMetrics(
+  deps: ClusterReportDeps,
+  observed: ClusterObservation,
+  reconciled: Reconciled,
+  status: EtcdClusterStatus,
+): void {
+  const { name, namespace } = observed;
+  const isAvailable = findCondition(status, 'Available')?.status === 'True';
+  const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
+  deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
+  deps.metrics.setStats(namespace, name, computeMetricValues(observed, reconciled, status));
+  deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
+  deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
 }
 
 /** Records Events about the cluster. */
