@@ -3,6 +3,7 @@ import { isIPv4 } from 'node:net';
 import { describe, it } from 'node:test';
 import { type Answer, decode, encode, RECURSION_DESIRED } from 'dns-packet';
 import {
+  canonicalName,
   encodeQuery,
   isReplyTo,
   isTruncated,
@@ -239,3 +240,41 @@ function opt(extendedRcode: number): Answer {
     options: [],
   };
 }
+
+it('converts a name to lowercase and removes the trailing dot', () => {
+  assert.equal(canonicalName('Demo-0.Peer.svc.'), 'demo-0.peer.svc');
+  assert.equal(canonicalName('_peer._tcp.demo'), '_peer._tcp.demo');
+  assert.equal(canonicalName('a'.repeat(63)), 'a'.repeat(63));
+});
+
+it('rejects invalid names', () => {
+  const longest = `${'a'.repeat(62)}.`.repeat(4); // 252 characters
+  assert.equal(canonicalName(`${longest}a`)?.length, 253);
+  for (const text of [
+    '',
+    '.',
+    '..',
+    '.a',
+    'a..b',
+    'a..',
+    'a b',
+    'ä',
+    'a\n',
+    '*.a',
+    'a'.repeat(64),
+    `${longest}aa`,
+  ]) {
+    assert.equal(canonicalName(text), undefined, JSON.stringify(text));
+  }
+});
+
+it('accepts only names that survive encoding and decoding', () => {
+  const text = fc.oneof(fc.string({ unit: 'binary' }), fc.stringMatching(/^[a-zA-Z0-9_.-]*$/), fc.domain());
+  const property = fc.property(text, (any) => {
+    const name = canonicalName(any);
+    if (name !== undefined) {
+      assert.equal(decode(encode({ questions: [{ type: 'A', name }] })).questions?.[0]?.name, name);
+    }
+  });
+  fc.assert(property, { numRuns: 500 });
+});

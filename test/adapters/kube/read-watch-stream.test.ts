@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { WatchEnd, WatchEvent } from '../../../src/adapters/kube/object-client-interface.ts';
+import { createLineSplitter, parseWatchLine } from '../../../src/adapters/kube/read-watch-stream.ts';
+import fc from '../../support/fast-check.ts';
 import { aLiveObject, aStatus, type ScriptedRequest } from '../../support/scripted-api-server.ts';
 import { openObjectApi } from '../../support/scripted-object-api.ts';
 
@@ -122,5 +124,86 @@ describe('a watch', () => {
     assert.partialDeepStrictEqual(await other.next(), { kind: 'ended', how: { kind: 'unknown' } });
     assert.equal(await other.next(), 'over');
     await other.visit.closed;
+  });
+});
+
+describe('createLineCutter', () => {
+  it('returns every line, regardless of chunk boundaries', () => {
+    const line = fc.string({ unit: 'grapheme' }).map((text) => text.replaceAll('\n', ''));
+    fc.assert(
+      fc.property(fc.array(line), fc.array(fc.nat(), { maxLength: 20 }), (lines, cuts) => {
+        const bytes = Buffer.from(lines.map((each) => `${each}\n`).join(''));
+        const edges = [
+          0,
+          ...cuts.map((cut) => cut % (bytes.length + 1)).toSorted((a, b) => a - b),
+          bytes.length,
+        ];
+        const splitter = createLineSplitter(10_000);
+        const found = edges.slice(1).flatMap((to, index) => {
+          const pushed = splitter.push(bytes.subarray(edges[index], to));
+          return pushed === 'too-long' ? ['too long'] : pushed;
+        });
+        assert.deepEqual(found, lines);
+        assert.equal(splitter.isInsideLine(), false);
+      }),
+    );
+  });
+
+  it('reports an incomplete line', () => {
+    const splitter = createLineSplitter(100);
+    assert.deepEqual(splitter.push(Buffer.from('a\nb')), ['a']);
+    assert.equal(splitter.isInsideLine(), true);
+    assert.deepEqual(splitter.push(Buffer.from('\n')), ['b']);
+    assert.equal(splitter.isInsideLine(), false);
+  });
+
+  it('rejects a line above the limit, in one chunk or in several', () => {
+    assert.equal(createLineSplitter(3).push(Buffer.from('1234\n')), 'too-long');
+    const splitter = createLineSplitter(3);
+    assert.deepEqual(splitter.push(Buffer.from('12')), []);
+    assert.equal(splitter.push(Buffer.from('34')), 'too-long');
+    assert.deepEqual(createLineSplitter(3).push(Buffer.from('123\n')), ['123']);
+  });
+});
+
+const line = (type: string, object: unknown): string => JSON.stringify({ type, object });
+
+describe('parseWatchLine', () => {
+  it('parses object changes', () => {
+    const object = aLiveObject('a', 7);
+    assert.deepEqual(parseWatchLine(line('ADDED', object)), { kind: 'added', object });
+    assert.deepEqual(parseWatchLine(line('MODIFIED', object)), { kind: 'modified', object });
+    assert.deepEqual(parseWatchLine(line('DELETED', object)), { kind: 'deleted', object });
+  });
+
+  it('parses a bookmark, whose object has only a resourceVersion', () => {
+    const bookmark = { kind: 'Pod', metadata: { resourceVersion: '12', creationTimestamp: null } };
+    assert.deepEqual(parseWatchLine(line('BOOKMARK', bookmark)), { kind: 'bookmark', resourceVersion: '12' });
+  });
+
+  it('parses an error event', () => {
+    assert.deepEqual(parseWatchLine(line('ERROR', aStatus(410, 'Expired', 'too old'))), {
+      kind: 'ended',
+      how: { kind: 'gone', message: 'too old' },
+    });
+    assert.deepEqual(parseWatchLine(line('ERROR', aStatus(500, 'InternalError', 'oh'))), {
+      kind: 'ended',
+      how: { kind: 'unknown', why: 'oh (500 InternalError)' },
+    });
+  });
+
+  it('ends the watch on invalid input, and never throws', () => {
+    const event = fc.oneof(
+      fc.string(),
+      fc.json(),
+      fc
+        .record({ type: fc.constantFrom('ADDED', 'BOOKMARK', 'ERROR', 'WHAT'), object: fc.jsonValue() })
+        .map((each) => JSON.stringify(each)),
+    );
+    fc.assert(
+      fc.property(event, (text) => {
+        assert.equal(parseWatchLine(text).kind, 'ended');
+      }),
+    );
   });
 });

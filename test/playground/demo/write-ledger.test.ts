@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { DEMO_KEYS, keysBelow, WriteCheck, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
+import { describe, it, test } from 'node:test';
+import {
+  BUCKET_MS,
+  DEMO_KEYS,
+  DiscardedWrites,
+  keysBelow,
+  NumberRanges,
+  WriteCheck,
+  WriteLedger,
+} from '../../../src/playground/demo/write-ledger.ts';
+import fc from '../../support/fast-check.ts';
 
 describe('a ledger', () => {
   it('reports the longest gap between two acknowledgments, with its start time and its errors', () => {
@@ -83,3 +92,128 @@ for (const keys of [DEMO_KEYS, keysBelow('/w')]) {
     });
   });
 }
+
+test('contains exactly the numbers that were added', () => {
+  fc.assert(
+    fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 200 })), (numbers) => {
+      const ranges = new NumberRanges();
+      for (const number of numbers.toSorted((a, b) => a - b)) {
+        ranges.add(number);
+      }
+      const expected = new Set(numbers);
+      assert.equal(ranges.total, expected.size);
+      assert.equal(ranges.largest, Math.max(0, ...numbers));
+      for (let number = 0; number <= 201; number++) {
+        assert.equal(ranges.has(number), expected.has(number), String(number));
+      }
+      const even = ranges.filter((number) => number % 2 === 0);
+      assert.equal(even.total, numbers.filter((number) => number % 2 === 0).length);
+      assert.ok(numbers.every((number) => even.has(number) === (number % 2 === 0)));
+    }),
+  );
+});
+
+function discardedOf(writes: DiscardedWrites, last: number): readonly number[] {
+  return Array.from({ length: last }, (_, index) => index + 1).filter((number) => writes.has(number));
+}
+
+test('a restore to before a deletion brings back the deleted writes and discards later writes', () => {
+  const writes = new DiscardedWrites();
+  writes.recordDeleted(3, 10n);
+  assert.deepEqual(discardedOf(writes, 6), [1, 2, 3]);
+  writes.recordRestored(9n, 3, 5);
+  assert.deepEqual(discardedOf(writes, 6), [4, 5]);
+});
+
+test('writes that were deleted before the restored revision stay deleted', () => {
+  const writes = new DiscardedWrites();
+  writes.recordDeleted(2, 10n);
+  writes.recordDeleted(4, 20n);
+  writes.recordRestored(19n, 4, 6);
+  assert.deepEqual(discardedOf(writes, 7), [1, 2, 5, 6]);
+});
+
+test('writes that a restore discarded do not come back with the next restore', () => {
+  const writes = new DiscardedWrites();
+  writes.recordRestored(9n, 2, 4);
+  writes.recordDeleted(6, 1_000n);
+  writes.recordRestored(999n, 6, 7);
+  assert.deepEqual(discardedOf(writes, 8), [3, 4, 7]);
+});
+
+test('measures the gaps between acknowledgments, per step and overall', () => {
+  const ledger = new WriteLedger(0);
+  assert.equal(ledger.recordAcknowledged(1, 'c', 1_000), 0, 'the first acknowledgment ends no gap');
+  assert.equal(ledger.recordAcknowledged(2, 'c', 1_300), 300);
+  ledger.beginStep();
+  assert.equal(ledger.recordAcknowledged(3, 'c', 1_310), 10);
+  const totals = ledger.totals(1_350);
+  assert.equal(totals.longestGapMs, 300);
+  assert.equal(totals.longestGapInStepMs, 10);
+  assert.equal(totals.openGapMs, 40);
+});
+
+test('a gap that spans the start of a step belongs to the step in which it ends', () => {
+  const ledger = new WriteLedger(0);
+  ledger.recordAcknowledged(1, 'c', 0);
+  ledger.beginStep();
+  ledger.recordAcknowledged(2, 'c', 400);
+  assert.equal(ledger.totals(400).longestGapInStepMs, 400);
+});
+
+test('an intentional pause is not a gap, and the wait after resuming is measured separately', () => {
+  const ledger = new WriteLedger(0);
+  ledger.recordAcknowledged(1, 'c', 0);
+  ledger.recordPaused();
+  assert.equal(ledger.totals(60_000).openGapMs, 0);
+  ledger.recordResumed(60_000);
+  ledger.beginStep();
+  assert.equal(ledger.totals(60_100).openGapMs, 100);
+  assert.equal(ledger.recordAcknowledged(2, 'c', 61_500), 1_500);
+  ledger.recordAcknowledged(3, 'c', 61_505);
+  const totals = ledger.totals(61_505);
+  assert.equal(totals.longestGapInStepMs, 1_500);
+  assert.equal(totals.longestWakeMs, 1_500);
+  assert.equal(totals.longestGapMs, 5);
+});
+
+test('an acknowledgment that arrives after the pause has begun ends no gap', () => {
+  const ledger = new WriteLedger(0);
+  ledger.recordAcknowledged(1, 'c', 0);
+  ledger.recordPaused();
+  assert.equal(ledger.recordAcknowledged(2, 'c', 200), 0);
+});
+
+test('separates acknowledged writes from writes without a response', () => {
+  const ledger = new WriteLedger(0);
+  ledger.recordAcknowledged(1, 'c1', 1);
+  ledger.recordUnanswered('no leader');
+  ledger.recordAcknowledged(3, 'c2', 2);
+  assert.deepEqual(
+    [1, 2, 3].map((number) => ledger.acknowledged.has(number)),
+    [true, false, true],
+  );
+  assert.deepEqual([...ledger.clusterIds], ['c1', 'c2']);
+  assert.equal(ledger.totals(2).unanswered, 1);
+});
+
+test('reports the rate of the last second and the earlier buckets', () => {
+  const ledger = new WriteLedger(0);
+  for (let number = 1; number <= 8; number++) {
+    ledger.recordAcknowledged(number, 'c', number * (BUCKET_MS / 2) - 1);
+  }
+  const totals = ledger.totals(4 * BUCKET_MS);
+  assert.deepEqual(totals.history, [2, 2, 2, 2]);
+  assert.equal(totals.writesPerSecond, 8);
+  assert.deepEqual(ledger.totals(6 * BUCKET_MS).history, [2, 2, 2, 2, 0, 0]);
+});
+
+test('keeps a bounded history, regardless of how much time has passed', () => {
+  const ledger = new WriteLedger(0);
+  ledger.recordAcknowledged(1, 'c', 1);
+  const { history, writesPerSecond } = ledger.totals(3_600_000);
+  assert.equal(history.length, 120);
+  assert.equal(writesPerSecond, 0);
+  ledger.recordAcknowledged(2, 'c', 3_600_001);
+  assert.equal(ledger.totals(3_600_000 + BUCKET_MS).writesPerSecond, 1);
+});

@@ -5,6 +5,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { issueCa, issueLeaf } from '../../../../src/adapters/pki/x509-issuer.ts';
 import type { EtcdClusterSpec } from '../../../../src/api/types/etcd-cluster.ts';
 import {
+  certificateProblem,
   reconcileClusterCertificates,
   renewCertificates,
 } from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
@@ -84,4 +85,23 @@ describe('a cluster whose plan is blocked', () => {
       assert.deepEqual(await renewAfter(1, spec), [reason, 'SecretsForbidden', 5], 'expiry is still tracked');
     });
   }
+});
+
+const FORBIDDEN = { kind: 'forbidden', message: 'secrets "demo-ca" is forbidden' } as const;
+
+describe('an operator without access to Secrets', () => {
+  it('reports the command that grants access, with the names of its own installation', () => {
+    const secretsAccess = { clusterRole: 'etcd-op-secrets', serviceAccount: 'infra:etcd-op' };
+    const { reason, message } = certificateProblem(FORBIDDEN, 'shop', secretsAccess);
+    assert.equal(reason, 'SecretsForbidden');
+    assert.match(
+      message,
+      /kubectl --namespace shop create rolebinding etcd-op-secrets --clusterrole=etcd-op-secrets --serviceaccount=infra:etcd-op$/,
+    );
+  });
+
+  it('reports the required permissions if it does not know those names, for example outside of the cluster', () => {
+    const { message } = certificateProblem(FORBIDDEN, 'shop', undefined);
+    assert.match(message, /namespace shop, .*RoleBinding.*get, create and update on secrets/);
+  });
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
-import { AppliedObjects, versionMarkOf } from '../../../../src/operator/objects/skip-unchanged-applies.ts';
-import type { AppliedObject } from '../../../../src/resources/applied-object-types.ts';
-import type { AnyModel, AnyObject } from '../../../support/any-object.ts';
+import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
+import { AppliedObjects, versionMarkOf } from '../../../src/operator/objects/skip-unchanged-applies.ts';
+import type { AppliedObject } from '../../../src/resources/applied-object-types.ts';
+import type { AnyModel, AnyObject } from '../../support/any-object.ts';
 
 const KEY = 'ns/demo';
 const signal = new AbortController().signal;

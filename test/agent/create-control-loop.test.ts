@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { singleFlight } from '../../../src/agent/create-control-loop.ts';
+import { singleFlight } from '../../src/agent/create-control-loop.ts';
 
 describe('singleFlight', () => {
   it('shares one result among concurrent calls', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { MemberStatus } from '../../../../src/api/types/cluster-status.ts';
-import { anAgentStatus } from '../../../support/agent-status-fixture.ts';
-import { formed } from '../../../support/member-view-fixture.ts';
-import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
-import { anAgentReport, aPod, aRow, NOW_MS } from '../../../support/observed-objects-fixture.ts';
+import type { MemberStatus } from '../../../src/api/types/cluster-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
+import { formed } from '../../support/member-view-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../support/observed-cluster-fixture.ts';
+import { anAgentReport, aPod, aRow, NOW_MS } from '../../support/observed-objects-fixture.ts';
 
 /** Formats each member, for example as `demo-0 a0 Leader ready`. */
 function rowsOf({ status }: AnObservedCluster): readonly string[] {

@@ -3,11 +3,11 @@ import { describe, it } from 'node:test';
 import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import { desiredAuthOf, rangeName } from '../../../src/cluster/auth/plan-auth.ts';
 import { type AuthChange, ROOT } from '../../../src/model/etcd-auth.ts';
+import { anAuthSpec, aStore } from '../../operator/auth/auth-arbitraries.ts';
+import { FakeOperator, NONE_WITHHELD, PASSWORD } from '../../operator/auth/fake-operator.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';
 import fc from '../../support/fast-check.ts';
-import { anAuthSpec, aStore } from './auth-arbitraries.ts';
-import { FakeOperator, NONE_WITHHELD, PASSWORD } from './fake-operator.ts';
 
 /** Asserts that etcd has exactly the declared users and roles, as far as etcd allows them to be changed. */
 function assertAsDeclared({ store, desired }: FakeOperator, before: FakeAuthStore): void {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { WalMonitor } from '../../../src/agent/observe/wal-monitors.ts';
+import { WalEndMonitor, WalMonitor } from '../../../src/agent/observe/wal-monitors.ts';
 import type { MemberView } from '../../../src/model/agent-observed-state.ts';
 import { peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import type { LogTail } from '../../../src/model/wal-v2-entry-scan-result.ts';
@@ -14,6 +14,30 @@ import {
   NAMES,
   running,
 } from '../../support/member-view-fixture.ts';
+
+const LOG = { kind: 'read', entries: 1n, lastIndex: 812n, lastV2Index: null } as const;
+
+describe('the end of the WAL', () => {
+  it('is read while etcd has no leader, and is cached between observations', async (t) => {
+    const clock = aManualClock();
+    const volume = aFakeVolume();
+    volume.putData(CLUSTER, memberId(1));
+    volume.putLog(LOG);
+    const monitor = new WalEndMonitor({ volume: volume.store, clock });
+    const led = running();
+    assert.ok(led.kind === 'running');
+    assert.deepEqual(await monitor.observe(aMemberView({ etcd: led }), t.signal), {});
+    const alone = aMemberView({ etcd: { ...led, status: { ...led.status, leaderId: null } } });
+    assert.deepEqual(await monitor.observe(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
+    volume.putLog({ ...LOG, lastIndex: 813n });
+    assert.deepEqual(await monitor.observe(alone, t.signal), { logEnd: { term: 2n, index: 812n } });
+    clock.advance(15_000);
+    assert.deepEqual(await monitor.observe(alone, t.signal), { logEnd: { term: 2n, index: 813n } });
+    volume.putLog({ ...LOG, lastIndex: 814n });
+    const restarted = aMemberView({ etcd: { kind: 'starting', sinceMs: 1, alive: true, hasLeader: false } });
+    assert.deepEqual(await monitor.observe(restarted, t.signal), { logEnd: { term: 2n, index: 814n } });
+  });
+});
 
 const OLD: LogTail = { kind: 'read', entries: 9n, lastIndex: 9n, lastV2Index: 4n };
 const CLEAN: LogTail = { kind: 'read', entries: 1n, lastIndex: 11n, lastV2Index: null };

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { cleanUpKilledDemos, makeDemoFolder } from '../../../src/playground/commands/run-demo-command.ts';
+import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
+import { takeSupervisorLock } from '../../../src/playground/local/supervisor-processes.ts';
 import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { runProgram, SOURCES } from '../../support/run-program.ts';
 
@@ -32,4 +35,21 @@ test('the help describes the steps', async () => {
   const { code, stdout } = await runProgram(SOURCES, ['demo', '--help']);
   assert.equal(code, 0);
   assert.match(stdout, /^ {2}wipe:MEMBER +\S.*volume/m);
+});
+
+test('removes the directories of killed demos, and no others', async (t) => {
+  const parent = temporaryFolder(t);
+  const killed = makeDemoFolder(parent, false);
+  // PID 1 exists, but has a different start time.
+  writeFileSync(pathsOf(killed).lockFile, JSON.stringify({ pid: 1, startTicks: -1 }));
+  const kept = makeDemoFolder(parent, true);
+  writeFileSync(pathsOf(kept).lockFile, JSON.stringify({ pid: 1, startTicks: -1 }));
+  const ended = makeDemoFolder(parent, false);
+  const running = makeDemoFolder(parent, false);
+  takeSupervisorLock(pathsOf(running).lockFile, running);
+  await cleanUpKilledDemos(parent, t.signal);
+  assert.deepEqual(
+    [killed, kept, ended, running].map((folder) => existsSync(folder)),
+    [false, true, true, true],
+  );
 });
