@@ -168,7 +168,7 @@ test-e2e: bundle etcd manifests ## Run the end-to-end tests on a real cluster; n
 	$(NODE) scripts/run-tests.ts e2e $(ARGS)
 
 .PHONY: test-on-call
-test-on-call: bundle etcd manifests ## Cause a dozen failures on a real cluster with Prometheus, and check each alert and its remedy (40 minutes)
+test-on-call: bundle etcd manifests ## Cause a dozen failures on a real cluster with Prometheus, and check each alert and its remedy
 	$(NODE) scripts/run-tests.ts e2e test/e2e/on-call/*.test.ts
 
 .PHONY: test-setup
@@ -190,7 +190,7 @@ soak: bundle etcd ## Run ten million simulator steps, killed restores, 100 quoru
 	@$(if $(SEED),HISTORY_SEED=$(SEED),HISTORY_SEED=$$(($$(date +%s) % 1000000)) HISTORY_RUNS=60) $(NODE) scripts/run-tests.ts scenario test/scenario/histories.test.ts
 
 .PHONY: bench
-bench: bundle ## Benchmark against manually managed etcd (for contributors, about 13 minutes)
+bench: bundle ## Benchmark against manually managed etcd
 	@./bin/quorate bench $(ARGS)
 
 .PHONY: bench-kube

@@ -31,7 +31,7 @@ export function checkVersionChange(running: EtcdVersion, desired: EtcdVersion): 
   }
   if (desired.minor < running.minor) {
     return blocked(
-      `etcd cannot be downgraded from ${from} to ${to}, because the data is already in the format of the newer minor version. Set spec.version to ${from} or later. To return to the older version, restore a backup from before the upgrade into a new cluster.`,
+      `quorate does not downgrade etcd from ${from} to ${to}. The data is already in the format of the newer minor version. Set spec.version to ${from} or later. To return to the older version, restore a backup from before the upgrade into a new cluster.`,
     );
   }
   if (desired.minor > running.minor + 1) {

@@ -10,7 +10,12 @@ export function rowsUnder(page: string, heading: string): readonly Row[] {
   assert.notEqual(start, -1, `the page has no heading "${heading}"`);
   const nextHeading = new RegExp(`\n#{1,${heading.indexOf(' ')}} `);
   const [section = ''] = page.slice(start + 1).split(nextHeading);
-  return section
+  const [needingAction = '', others = ''] = section.split(' that need no action\n');
+  return [...rowsIn(needingAction), ...rowsIn(others).map((row): Row => [...row, 'None.'])];
+}
+
+function rowsIn(text: string): readonly Row[] {
+  return text
     .split('\n')
     .filter((line) => line.startsWith('| `'))
     .map((line) => {

@@ -48,7 +48,7 @@ export function defragCommand(): Command {
 
 const UPGRADE_HELP = `
 Members are replaced one at a time, followers first and the leader last. etcd is upgraded one minor version at a
-time, and cannot be downgraded to an earlier minor version.
+time. quorate does not downgrade etcd to an earlier minor version.
 
 Examples:
   kubectl etcd upgrade demo --plan

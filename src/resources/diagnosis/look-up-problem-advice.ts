@@ -40,7 +40,7 @@ const PATTERN_FREE_REASONS: ReadonlySet<string> = new Set(
 
 /** Keeps a summary readable at a glance. */
 const SUMMARY_CHARS_MAX = 200;
-/** The sentence about a backup names several objects, and Kubernetes states the cause last. */
+/** Allows longer summaries for backups, whose cause comes last. */
 const OBJECT_SUMMARY_CHARS_MAX = 400;
 
 type Match = { readonly row: Row; readonly captured: string | undefined };

@@ -3,6 +3,7 @@
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { signingKeyProblem } from '../../../cluster/auth/signing-keys.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { keyOfSet, SECRET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { jwtOf, signingKeyOf } from '../../../resources/token-signing-key.ts';
@@ -68,8 +69,8 @@ export const checkSigningKey: ReconcileStep = async ({ resolved: { spec, namespa
 const POLL_MS = 2_000;
 
 /**
- * Takes a safety backup before a minor upgrade if the cluster has a backup schedule, because data that a newer minor
- * version has written cannot be downgraded.
+ * Takes a safety backup before a minor upgrade if the cluster has a backup schedule, because quorate does not
+ * downgrade etcd.
  */
 export const backUpBeforeUpgrade: ReconcileStep = async (context, signal) => {
   const { observed, plan, announce } = context;
@@ -84,7 +85,7 @@ export const backUpBeforeUpgrade: ReconcileStep = async (context, signal) => {
   const request = { namespace, cluster: name, operationId, templateName: undefined, nowMs };
   const backup = await ensureSafetyBackup(context, request, signal);
   if (backup?.kind === 'under-way') {
-    const message = `Waiting for a safety backup of ${name} to complete before upgrading to 3.${to.minor}.`;
+    const message = `Waiting for the safety backup (EtcdBackup ${safetyBackupName(name, operationId)}) to complete before upgrading to 3.${to.minor}.`;
     const awaited = { reason: 'BackingUp' as const, message };
     return {
       kind: 'wait',

@@ -152,7 +152,9 @@ export function recordRemedy({ cluster, record }: ObservedCluster): string {
   const { clusterID } = cluster.status ?? {};
   const isMissing = record.kind !== 'unreadable';
   const state = isMissing ? 'is missing' : `cannot be read (${record.why})`;
-  const effect = isMissing ? 'cannot start' : 'may be unable to start, and the operator applies no changes';
+  const effect = isMissing
+    ? 'cannot start'
+    : 'may be unable to start, and the operator changes only certificates and users';
   // Deleting the ConfigMap would also discard its valid entries, such as the history of restores.
   const remedy =
     !isMissing && record.valid !== undefined
