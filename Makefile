@@ -33,7 +33,7 @@ deps: node_modules/.installed ## Install Node 24 and the packages in the lock fi
 node_modules/.installed: package.json src/package.json package-lock.json .npmrc
 	@$(call require,npm,Install Node 20 or later with npm (nodejs.org).)
 	@echo 'Installing Node 24 and the packages in the lock file …' >&2
-	@npm ci --global=false --ignore-scripts --loglevel=error >&2
+	@npm ci --ignore-scripts --global=false --loglevel=error >&2
 	@[ -x node_modules/.bin/node ] || node -e 'process.exit(process.versions.node.localeCompare("24.12", "en", { numeric: true }) < 0 ? 1 : 0)' \
 	  || { echo 'npm has no pinned Node for this platform. Install Node 24.12 or later (nodejs.org).' >&2; exit 1; }
 	@touch $@

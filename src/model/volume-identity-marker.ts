@@ -48,7 +48,7 @@ export type Marker = {
    */
   readonly removedMember?: EtcdId;
   /** The quota that etcd was last started with, in bytes. Set if the desired quota does not fit on the volume. */
-  readonly quotaBytes?: number | undefined;
+  readonly quotaBytes?: number;
   /** The member whose damaged data was quarantined. Set until its replacement serves, which is not replaced again. */
   readonly damagedMember?: EtcdId;
   /** The member whose data differs from a majority that may be wrong. A start could overwrite the last correct copy. */

@@ -48,8 +48,8 @@ const deleting = <T>(objects: readonly T[]): T[] => objects.map((each) => ({ ...
 const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, RegExp?])[] = [
   ['an unchanged release', {}, release(THREE)],
   ['the next minor version', { version: '3.7.3', ...RESTART }, release(THREE)],
-  ['a downgrade', { version: '3.5.35' }, release(THREE), /^refuse.*cannot be downgraded/],
-  ['a downgrade while uninstalled', { version: '3.5.35' }, UNINSTALLED, /^refuse.*cannot be downgraded/],
+  ['a downgrade', { version: '3.5.35' }, release(THREE), /^refuse.*does not downgrade/],
+  ['a downgrade while uninstalled', { version: '3.5.35' }, UNINSTALLED, /^refuse.*does not downgrade/],
   ['the rollback of a stuck upgrade', RESTART, release(labelled(THREE, 2, 7))],
   ['the rollback of a version that never ran', { size: 1, ...RESTART }, release(labelled(ONE, 0, 7), 1)],
   [

@@ -122,8 +122,8 @@ async function mountSecrets(
 ): Promise<void> {
   for (const { name, mountPath } of spec.containers.flatMap(({ volumeMounts = [] }) => volumeMounts)) {
     const volume = spec.volumes.find((each) => each.name === name);
-    const projected = volume !== undefined && 'projected' in volume ? volume.projected : undefined;
-    if (projected === undefined || !('defaultMode' in projected)) {
+    const projected = volume?.projected;
+    if (projected?.defaultMode === undefined) {
       continue;
     }
     await mkdir(at(mountPath), { recursive: true });

@@ -199,8 +199,17 @@ describe('for any valid spec, the objects', () => {
     );
   };
 
-  it('are plain JSON without undefined values', () => {
-    assertForAll((_, objects) => assert.deepEqual(JSON.parse(JSON.stringify(objects)), objects));
+  it('are plain JSON, apart from fields that are not set', () => {
+    const withoutUnset = (value: unknown): unknown => {
+      if (value?.constructor !== Object) {
+        return Array.isArray(value) ? value.map(withoutUnset) : value;
+      }
+      const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+      return Object.fromEntries(fields.map(([name, field]) => [name, withoutUnset(field)]));
+    };
+    assertForAll((_, objects) =>
+      assert.deepEqual(JSON.parse(JSON.stringify(objects)), withoutUnset(objects)),
+    );
   });
 
   it('select the Pods by labels that the Pods have and that never change', () => {

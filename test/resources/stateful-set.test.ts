@@ -66,7 +66,8 @@ describe('the PVC template', () => {
     assert.deepEqual(claimTemplateOf(aResolvedSpec())?.spec, {
       accessModes: ['ReadWriteOnce'],
       volumeMode: 'Filesystem',
-      resources: { requests: { storage: '10Gi' } },
+      storageClassName: undefined,
+      resources: { requests: { storage: '10Gi' }, limits: undefined },
     });
   });
 

@@ -18,7 +18,7 @@ type ObservedEvent = {
 };
 
 export function readEvent(event: KubeEvent): ObservedEvent {
-  const { type, reason = 'Warning', message = '', involvedObject, series, metadata } = event;
+  const { type, reason = 'Warning', message = '', involvedObject = {}, series, metadata } = event;
   const at = series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? metadata.creationTimestamp;
   return {
     reason,

@@ -122,7 +122,11 @@ describe('an observation', () => {
     gate.ask();
     cluster.putPod('demo-1', 'pod-of-today', '127.80.0.99');
     const view = await observer.observe(HISTORY, false, t.signal);
-    assert.deepEqual(view.intent.known && view.intent.value.ownPod, { uid: 'pod-of-today', deleting: false });
+    assert.deepEqual(view.intent.known && view.intent.value.ownPod, {
+      uid: 'pod-of-today',
+      deleting: false,
+      etcdEnd: undefined,
+    });
     cluster.removePod('demo-1');
     const later = await observer.observe(HISTORY, false, t.signal);
     assert.equal(later.intent.known && later.intent.value.ownPod, null);

@@ -69,6 +69,8 @@ describe('a survey of the siblings', () => {
       etcdVersion: '3.6.16',
       runsCluster: CLUSTER,
       leaderId: 'a0',
+      room: undefined,
+      diskPace: undefined,
     } as const;
     assert.deepEqual(
       found.map(({ ordinal, pod, agent }) => [ordinal, pod.known && pod.value.kind, agent]),

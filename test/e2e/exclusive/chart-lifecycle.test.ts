@@ -35,7 +35,7 @@ e2eTest('a parent chart scales, heals, upgrades and restores its etcd', { minute
     resources: { limits: { memory: '600Mi' }, requests: { memory: '100Mi' } },
   });
   assert.equal((await release.etcdctl('endpoint', 'status', '--cluster')).match(/, 3\.6\.16,/g)?.length, 3);
-  await release.assertRefused({ version: '3.5.35' }, /cannot be downgraded/);
+  await release.assertRefused({ version: '3.5.35' }, /does not downgrade/);
   await writer.section('from 3 to 1 with a restart');
   await release.apply({ replicaCount: 1, logLevel: 'warn' });
   await release.untilReady(1);
@@ -79,7 +79,7 @@ e2eTest('rollback, reinstall and helm template keep the cluster', { minutes: 15 
 
   await release.apply({ version: '3.6.16' });
   const refused = await release.run('rollback', release.release, '1');
-  assert.match(refused.stdout + refused.stderr, /cannot be downgraded/);
+  assert.match(refused.stdout + refused.stderr, /does not downgrade/);
   await release.helm('rollback', release.release, '2', '--wait', '--wait-for-jobs');
   await assertUnchanged();
 

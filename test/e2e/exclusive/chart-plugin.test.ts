@@ -61,8 +61,8 @@ e2eTest('the plugin explains a release without authentication', { minutes: 6 }, 
   await until(['status'], /shop-etcd +Running +3\/3 +shop-etcd-[0-2] +v3\./);
   assert.equal(await until(['why', NAME], /^shop-etcd is healthy: 3 of 3/), 0);
 
-  await release.assertRefused({ version: '3.5.35' }, /cannot be downgraded/);
-  assert.equal(await until(['why', NAME], /^Job shop-etcd-prepare failed.*\n.*cannot be downgraded/), 1);
+  await release.assertRefused({ version: '3.5.35' }, /does not downgrade/);
+  assert.equal(await until(['why', NAME], /^Job shop-etcd-prepare failed.*\n.*does not downgrade/), 1);
 
   const { kubectl } = testbed.space;
   const lost = [`${NAME}-1`, `${NAME}-2`];

@@ -15,7 +15,7 @@ type Pod = ReleaseSummaryInput['pods'][number];
 const STATUS = { ...anAgentStatus(), podUid: anInspectedPod(0).uid };
 const SET: AnyLiveObject = {
   metadata: { name: 'demo', uid: 'set', resourceVersion: '1' },
-  spec: { replicas: 1 },
+  spec: { replicas: 1, template: {} },
 };
 
 function aRelease(pod: Partial<Pod> = {}, facts: Partial<ReleaseSummaryInput> = {}) {

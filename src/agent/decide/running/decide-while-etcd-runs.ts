@@ -119,7 +119,7 @@ function markFormation(view: MemberView, versioned: VersionedRecord | undefined)
       clusterId: record.clusterId,
       intent: marker?.intent ?? { kind: 'none' },
       released: true,
-      quotaBytes: marker?.quotaBytes,
+      ...(marker?.quotaBytes === undefined ? {} : { quotaBytes: marker.quotaBytes }),
     },
   };
 }
