@@ -24,7 +24,7 @@ demo: bundle ## Install missing dependencies and run the guided demo on a local 
 	@./bin/quorate demo $(ARGS)
 
 .PHONY: test
-test: bundle etcd ## Run the part of the CI gate that needs no Kubernetes (under 20 minutes on two cores)
+test: default-etcd ## Run the checks, the unit tests, each simulator and real agents; needs only what the demo needs
 	@$(RUN_GROUPS) core
 
 .PHONY: deps
@@ -123,8 +123,16 @@ format: deps ## Format the sources and apply automatic lint fixes
 etcd: bundle ## Find, build or download the etcd versions that the tests use
 	@./bin/quorate etcd install all
 
+.PHONY: default-etcd
+default-etcd: bundle
+	@./bin/quorate etcd install
+
+.PHONY: test-extended
+test-extended: bundle etcd ## Run the rest of the CI gate that needs no Kubernetes; needs Go
+	@$(RUN_GROUPS) extended
+
 .PHONY: test-kubernetes
-test-kubernetes: bundle etcd ## Run the rest of the CI gate: integration tests, and e2e tests if KUBECONFIG is set
+test-kubernetes: bundle etcd ## Run the last part of the CI gate: integration tests, and e2e tests if KUBECONFIG is set
 	@$(RUN_GROUPS) kubernetes --allow-not-run
 
 .PHONY: test-shard
@@ -140,7 +148,7 @@ test-list: deps ## List the test groups; NAME=GROUP lists the files of a group
 	@$(RUN_GROUPS) --list $(if $(filter command,$(origin NAME)),$(NAME))
 
 .PHONY: test-fast
-test-fast: check bundle etcd ## Run the checks and the unit tests without coverage (under a minute)
+test-fast: check bundle etcd ## Run the checks and the unit tests without coverage
 	$(NODE) scripts/run-tests.ts fast
 
 .PHONY: test-unit

@@ -8,15 +8,12 @@ import { AUTH, E2E_SHARDS, shard } from './e2e-shards.ts';
 
 const etcd = (minor: string): Variables => ({ QUORATE_TEST_ETCD: minor });
 
-const CORE_SCENARIOS = [
-  'forming',
-  'leaving',
-  'identity',
-  'restoring',
-  'demo',
-  'histories',
-  'histories/check-history',
-];
+const CORE_SCENARIOS = ['forming', 'demo'];
+
+const EXTENDED_SCENARIOS = ['leaving', 'identity', 'restoring', 'histories', 'histories/check-history'];
+
+/** One file for each simulator: of the agents, the operator, migrations and the chart. */
+const CORE_SIMULATIONS = ['simulation', 'operator/restores', 'migration/stories', 'chart/releases'];
 
 const OTHER_SCENARIOS = [
   'address-families',
@@ -73,15 +70,26 @@ function smokeTest(minor: string): Step {
   };
 }
 
-/** `make test` runs the first group and `make test-kubernetes` the second. */
+/** `make test`, `make test-extended` and `make test-kubernetes` each run one of these groups. */
 export const GATE: readonly TestGroup[] = [
   {
     name: 'core',
-    description: 'gate: types, lint, unit, contract, simulation and core scenarios',
-    budgetMinutes: 20,
+    description:
+      'gate: types, lint, unit tests, each simulator and real agents; needs only what the demo needs',
+    budgetMinutes: 6,
     steps: [
       { command: ['make', '--no-print-directory', 'check'] },
-      { suite: 'unit' },
+      { suite: 'unit', env: etcd('3.6') },
+      { suite: 'simulation', files: CORE_SIMULATIONS, env: { SIM_STEPS: '200000' } },
+      { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
+    ],
+  },
+  {
+    name: 'extended',
+    description: 'gate: coverage, contract tests, long simulations, more scenarios, and etcd 3.5 and 3.7',
+    budgetMinutes: 20,
+    steps: [
+      { suite: 'unit', checksCoverage: true },
       { suite: 'contract', except: ['old-etcd-patches', 'minio', ...STORE_CONTRACTS], env: etcd('3.6') },
       {
         suite: 'simulation',
@@ -92,7 +100,7 @@ export const GATE: readonly TestGroup[] = [
           'chart/planted-bugs',
         ],
       },
-      { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
+      { suite: 'scenario', files: EXTENDED_SCENARIOS, env: etcd('3.6') },
       smokeTest('3.5'),
       smokeTest('3.7'),
     ],

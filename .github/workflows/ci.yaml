@@ -22,6 +22,7 @@ jobs:
       - uses: ./.github/actions/setup
       - run: make lint-workflows
       - run: make test
+      - run: make test-extended
 
   kubernetes:
     runs-on: ubuntu-24.04

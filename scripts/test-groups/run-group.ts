@@ -91,7 +91,8 @@ function commandOf(step: Step): readonly string[] {
   }
   const patterns = step.titles?.map((title) => title.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
   const only = patterns === undefined ? [] : [`--only=${patterns.join('|')}`];
-  return [process.execPath, 'scripts/run-tests.ts', step.suite, ...filesOfStep(step), ...only];
+  const suite = step.suite === 'unit' && !step.checksCoverage ? 'fast' : step.suite;
+  return [process.execPath, 'scripts/run-tests.ts', suite, ...filesOfStep(step), ...only];
 }
 
 /** Runs the command in its own process group, so that `signal` also stops the processes that it started. */

@@ -1,4 +1,4 @@
-/** A test group is a fixed list of steps: one of the two parts of the gate, or a shard. */
+/** A test group is a fixed list of steps: a part of the gate, or a shard. */
 import { filesOfSuite, type Suite } from '../test-suites.ts';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -12,6 +12,8 @@ export type TestStep = {
   /** Runs only the tests whose title contains one of these texts. Each text must match a test. */
   readonly titles?: readonly string[];
   readonly env?: Variables;
+  /** Enforces the coverage thresholds of the unit suite, which slows the tests down. */
+  readonly checksCoverage?: true;
   /** A variable that the machine must set, because it locates inputs that are not part of the repository. */
   readonly needsVariable?: string;
 };

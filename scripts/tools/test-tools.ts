@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { join, matchesGlob } from 'node:path';
+import { errorText } from '../../src/runtime/error-text.ts';
 import { ensureApplications } from './ensure-applications.ts';
 import { ensureMinio } from './ensure-conda-tool.ts';
 import {
@@ -99,13 +100,19 @@ const TOOLS: readonly TestTool[] = [
 ];
 
 /**
- * Builds the missing tools of `files` (paths from the repository root), one at a time.
+ * Builds the missing tools of `files` (paths from the repository root), one at a time, or exits.
  * Returns the environment variable that allows the tests to use exactly these tools.
  */
 export async function prepareTools(files: readonly string[]): Promise<Record<string, string>> {
   const tools = TOOLS.filter((tool) => files.some((file) => matchesGlob(file, tool.files)));
   for (const tool of tools) {
-    await tool.ensure();
+    try {
+      await tool.ensure();
+    } catch (error) {
+      // The message has the remedy, which a stack trace would bury.
+      process.stderr.write(`${errorText(error)}\n`);
+      process.exit(1);
+    }
   }
   return { [PREPARED_TOOLS]: tools.map(({ name }) => name).join(',') };
 }

@@ -9,17 +9,17 @@ import { describe, it, type TestContext } from 'node:test';
 import { NamedPipeGate } from '../../../src/adapters/etcd/named-pipe-startup-gate.ts';
 import { type EtcdStart, renderConfig } from '../../../src/adapters/etcd/render-config.ts';
 import { GateUnusableError } from '../../../src/adapters/etcd/startup-gate-interface.ts';
-import { TESTED_ETCD_VERSIONS } from '../../../src/model/etcd-version.ts';
 import { startEtcdFromFile } from '../../support/etcd-from-file.ts';
 import { aGate, type GateUnderTest } from '../../support/gate-fixture.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 import { aRenderInputAt, versionOf } from '../../support/render-input-fixture.ts';
+import { TRIED_ETCD_VERSIONS } from '../../support/tried-etcd-versions.ts';
 
 const SEED: EtcdStart = { kind: 'seed', token: 'gate-test', maxLearners: 1 };
 const RESUME: EtcdStart = { kind: 'resume', maxLearners: 1, initialCorruptCheck: true };
 const SERVING = 'ready to serve client requests';
 
-for (const version of TESTED_ETCD_VERSIONS) {
+for (const version of TRIED_ETCD_VERSIONS) {
   describe(`the gate with etcd ${version}`, { timeout: 60_000 }, () => {
     const { minor } = versionOf(version);
 

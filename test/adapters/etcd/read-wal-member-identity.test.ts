@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { readWal, VolumeUnreadableError } from '../../../src/adapters/etcd/read-wal-member-identity.ts';
-import { TESTED_ETCD_VERSIONS } from '../../../src/model/etcd-version.ts';
 import { etcdIdOfDecimal } from '../../../src/model/member.ts';
 import type { Wal } from '../../../src/model/member-volume-state.ts';
 import { startEtcd } from '../../support/etcd-process.ts';
 import fc from '../../support/fast-check.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
+import { TRIED_ETCD_VERSIONS } from '../../support/tried-etcd-versions.ts';
 import { encodeSegment, encodeSegmentHead } from '../../support/wal-segment.ts';
 
 const FIRST = '0000000000000000-0000000000000000.wal';
@@ -48,7 +48,7 @@ async function readFirstBytes(path: string, bytes: number): Promise<Uint8Array> 
   return buffer.subarray(0, bytesRead);
 }
 
-for (const version of TESTED_ETCD_VERSIONS) {
+for (const version of TRIED_ETCD_VERSIONS) {
   test(`reads the IDs that etcd ${version} reports, and no IDs from damaged copies`, async (t) => {
     const dataDirectory = await aDataDirectory(t);
     await using addresses = await claimLoopbackAddresses();
