@@ -254,7 +254,7 @@ async function releaseFields(
   if (set === undefined || managedFields.length === all.length) {
     return true;
   }
-  const metadata = { ...set.metadata, managedFields };
+  const metadata: LiveObject['metadata'] = { ...set.metadata, managedFields };
   return (await updateSet(context, { ...set, metadata }, signal)) !== undefined;
 }
 

@@ -70,7 +70,7 @@ export function auxiliaryResources(
   defaults: ContainerResources,
   { own, etcd }: ConfiguredResources,
 ): ContainerResources {
-  const limited = { ...defaults, limits: { cpu: CPU_LIMIT, ...defaults.limits } };
+  const limited: ContainerResources = { ...defaults, limits: { cpu: CPU_LIMIT, ...defaults.limits } };
   return resourcesIn(own) ?? (etcd?.limits?.['cpu'] === undefined ? defaults : limited);
 }
 
@@ -80,8 +80,12 @@ function resourcesIn(configured: ResourceRequirements | undefined): ContainerRes
   return requests === undefined && limits === undefined
     ? undefined
     : {
-        ...(requests === undefined ? {} : { requests: stringifyQuantities(requests) }),
-        ...(limits === undefined ? {} : { limits: stringifyQuantities(limits) }),
+        ...(requests === undefined
+          ? {}
+          : ({ requests: stringifyQuantities(requests) } satisfies ContainerResources)),
+        ...(limits === undefined
+          ? {}
+          : ({ limits: stringifyQuantities(limits) } satisfies ContainerResources)),
       };
 }
 

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
-import type { Container, EnvVar } from '../adapters/kube/kubernetes-models.ts';
+import type { Container, EnvVar, PodSpec } from '../adapters/kube/kubernetes-models.ts';
+import { schemaFor } from '../adapters/kube/object-schema.ts';
 import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import { etcdResourcesOf } from './container-resources.ts';
 import { etcdProbesOf } from './etcd-probes.ts';
@@ -37,9 +38,11 @@ const variableSchema = v.object({
   value: v.optional(v.unknown()),
   valueFrom: v.optional(v.unknown()),
 });
-const podSpecSchema = v.object({
-  containers: v.array(v.object({ name: v.string(), env: v.optional(v.array(variableSchema), []) })),
-});
+const podSpecSchema = schemaFor<PodSpec>()(
+  v.object({
+    containers: v.array(v.object({ name: v.string(), env: v.optional(v.array(variableSchema), []) })),
+  }),
+);
 
 /** Returns whether the merge with `podTemplate.spec` would give a variable both `value` and `valueFrom`, which is invalid. */
 function conflictsWithPatch(variable: EnvVar, podSpec: unknown): boolean {

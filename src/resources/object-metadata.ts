@@ -1,4 +1,4 @@
-import type { OwnerReference } from '../adapters/kube/kubernetes-models.ts';
+import type { KubeMetadata, OwnerReference } from '../adapters/kube/kubernetes-models.ts';
 import type { Annotations } from '../api/types/kubernetes.ts';
 import type { AppliedMetadata } from './applied-object-types.ts';
 import { type Component, labelsOf } from './labels.ts';
@@ -24,7 +24,11 @@ export function objectMetadata(
     ...(namespace === undefined ? {} : { namespace }),
     labels: labelsOf({ name: names.cluster, version, isManaged }, component),
     ...(annotations === undefined ? {} : { annotations }),
-    ...(isManaged ? { ownerReferences: [ownerReferenceOf(names.cluster, ownerUid), ...second] } : {}),
+    ...(isManaged
+      ? ({
+          ownerReferences: [ownerReferenceOf(names.cluster, ownerUid), ...second],
+        } satisfies Partial<KubeMetadata>)
+      : {}),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { PodSpec } from '../adapters/kube/kubernetes-models.ts';
 import type { PassThrough } from '../api/types/kubernetes.ts';
 import {
   ETCD_START_REASON,
@@ -24,13 +25,9 @@ const RESERVED_PREFIXES: Readonly<Record<string, string>> = { etcd: 'ETCD_', age
  * Returns a sentence that describes the first forbidden change from `base` to `merged`, or undefined if there is none.
  */
 export function findForbiddenPodChange(base: PassThrough, merged: PassThrough): string | undefined {
+  const defaults: Partial<PodSpec> = { restartPolicy: 'Always' };
   return [
-    ...changedFields(
-      '',
-      PROTECTED_POD_FIELDS,
-      { restartPolicy: 'Always', ...base },
-      { restartPolicy: 'Always', ...merged },
-    ),
+    ...changedFields('', PROTECTED_POD_FIELDS, { ...defaults, ...base }, { ...defaults, ...merged }),
     ...changedVolumes(base, merged),
     ...['initContainers', 'containers'].flatMap((list) => [
       ...itemsIn(base, list).flatMap((container) => changedContainer(list, container, itemsIn(merged, list))),

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { type Outcome, outcomeOf } from './api-call-outcome.ts';
 import type { ApiTransport } from './api-transport.ts';
+import type { AccessReviewSpec } from './kubernetes-models.ts';
 
 /** An action to check, in the terms of an RBAC rule. */
 export type AccessReviewRequest = {
@@ -29,15 +30,15 @@ export async function checkAccess(
   signal: AbortSignal,
 ): Promise<Outcome<boolean>> {
   const [resource, subresource] = path.split('/');
-  const resourceAttributes = { verb, group, resource, subresource, namespace };
+  const spec: AccessReviewSpec = { resourceAttributes: { verb, group, resource, subresource, namespace } };
   const body = JSON.stringify({
     apiVersion: 'authorization.k8s.io/v1',
     ...(serviceAccount === undefined
-      ? { kind: 'SelfSubjectAccessReview', spec: { resourceAttributes } }
+      ? { kind: 'SelfSubjectAccessReview', spec }
       : {
           kind: 'LocalSubjectAccessReview',
           metadata: { namespace },
-          spec: { resourceAttributes, ...subjectOf(serviceAccount) },
+          spec: { ...spec, ...subjectOf(serviceAccount) },
         }),
   });
   const reviews =
@@ -63,7 +64,7 @@ export async function checkAccess(
 }
 
 /** Returns the user and the groups as which a ServiceAccount authenticates. */
-function subjectOf(serviceAccount: string): object {
+function subjectOf(serviceAccount: string): AccessReviewSpec {
   const [namespace] = serviceAccount.split(':');
   return {
     user: `system:serviceaccount:${serviceAccount}`,

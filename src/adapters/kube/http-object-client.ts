@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { type Outcome, outcomeOf } from './api-call-outcome.ts';
 import type { ApiRequest, ApiTransport } from './api-transport.ts';
 import { isLiveObject } from './kube-object.ts';
-import type { KubeObject, LiveObject } from './kubernetes-models.ts';
+import type { DeleteOptions, Eviction, KubeObject, LiveObject } from './kubernetes-models.ts';
 import type {
   ObjectDryRunner,
   ObjectName,
@@ -201,12 +201,17 @@ function deleteOptions(options: RemoveOptions): string {
     kind: 'DeleteOptions',
     preconditions: { uid, resourceVersion },
     propagationPolicy: propagation,
-  });
+  } satisfies DeleteOptions);
 }
 
 function eviction(metadata: ObjectName, uid: string): string {
-  const deleteOptions = { preconditions: { uid } };
-  return JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata, deleteOptions });
+  const deleteOptions: DeleteOptions = { preconditions: { uid } };
+  return JSON.stringify({
+    apiVersion: 'policy/v1',
+    kind: 'Eviction',
+    metadata,
+    deleteOptions,
+  } satisfies Eviction);
 }
 
 function liveObjectOf<T extends KubeObject>(json: unknown): LiveObject<T> | undefined {

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { KubeObject, LiveObject, Secret } from './kubernetes-models.ts';
+import { schemaFor } from './object-schema.ts';
 
 const texts = v.record(v.string(), v.string());
 const ownerSchema = v.looseObject({
@@ -10,23 +11,25 @@ const ownerSchema = v.looseObject({
   controller: v.exactOptional(v.boolean()),
   blockOwnerDeletion: v.exactOptional(v.boolean()),
 });
-const liveObjectSchema = v.looseObject({
-  apiVersion: v.exactOptional(v.string()),
-  kind: v.exactOptional(v.string()),
-  metadata: v.looseObject({
-    name: v.string(),
-    uid: v.pipe(v.string(), v.nonEmpty()),
-    resourceVersion: v.pipe(v.string(), v.nonEmpty()),
-    namespace: v.exactOptional(v.string()),
-    generation: v.exactOptional(v.number()),
-    labels: v.exactOptional(texts),
-    annotations: v.exactOptional(texts),
-    finalizers: v.exactOptional(v.array(v.string())),
-    ownerReferences: v.exactOptional(v.array(ownerSchema)),
-    creationTimestamp: v.exactOptional(v.nullable(v.string())),
-    deletionTimestamp: v.exactOptional(v.string()),
+const liveObjectSchema = schemaFor<KubeObject>()(
+  v.looseObject({
+    apiVersion: v.exactOptional(v.string()),
+    kind: v.exactOptional(v.string()),
+    metadata: v.looseObject({
+      name: v.string(),
+      uid: v.pipe(v.string(), v.nonEmpty()),
+      resourceVersion: v.pipe(v.string(), v.nonEmpty()),
+      namespace: v.exactOptional(v.string()),
+      generation: v.exactOptional(v.number()),
+      labels: v.exactOptional(texts),
+      annotations: v.exactOptional(texts),
+      finalizers: v.exactOptional(v.array(v.string())),
+      ownerReferences: v.exactOptional(v.array(ownerSchema)),
+      creationTimestamp: v.exactOptional(v.nullable(v.string())),
+      deletionTimestamp: v.exactOptional(v.string()),
+    }),
   }),
-});
+);
 
 /** Checks only the metadata, because the API server has validated the other fields against the schema of their kind. */
 export function isLiveObject<T extends KubeObject>(value: unknown): value is LiveObject<T> {

@@ -6,6 +6,7 @@
 
 import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
@@ -262,7 +263,7 @@ async function ensureSecret(
     const labels = keys
       ? {}
       : { ...selectorLabelsOf(spec.clusterName), 'app.kubernetes.io/managed-by': MANAGED_BY };
-    const metadata = { namespace, name, labels, ...rotationAnnotationsOf(annotations) };
+    const metadata: KubeMetadata = { namespace, name, labels, ...rotationAnnotationsOf(annotations) };
     await own.write(undefined, { metadata, type: 'Opaque', data }, signal);
   }
   return 'available';
@@ -298,7 +299,10 @@ async function adoptSecrets(
   for (const { name } of clientSecretsOf(clusterName, spec).filter(({ keys }) => keys === undefined)) {
     const secret = await own.read(name, signal);
     if (secret !== undefined && secret.metadata.ownerReferences === undefined) {
-      const metadata = { ...secret.metadata, ownerReferences: [ownerReferenceOf(clusterName, uid)] };
+      const metadata: KubeMetadata = {
+        ...secret.metadata,
+        ownerReferences: [ownerReferenceOf(clusterName, uid)],
+      };
       await own.write(secret, { ...secret, metadata }, signal);
     }
   }

@@ -1,6 +1,7 @@
 /** Writes the finalizer and the status of EtcdRestores, and cleans up after finished ones. */
 
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
+import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../api/annotations.ts';
 import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
@@ -26,7 +27,7 @@ export async function addFinalizers(
 ): Promise<boolean> {
   const unprotected = open.filter((restore) => !hasFinalizer(restore));
   for (const { name, namespace, uid } of unprotected) {
-    const metadata = { name, namespace, uid, finalizers: [RESTORE_FINALIZER] };
+    const metadata: KubeMetadata = { name, namespace, uid, finalizers: [RESTORE_FINALIZER] };
     valueOrRetry(
       `the finalizer of EtcdRestore ${name}`,
       await writer.apply(ETCD_RESTORE, { metadata }, signal),

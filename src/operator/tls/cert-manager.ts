@@ -2,7 +2,12 @@
 
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import { dataIn } from '../../adapters/kube/kube-object.ts';
-import type { LiveObject, OwnerReference, Secret } from '../../adapters/kube/kubernetes-models.ts';
+import type {
+  KubeMetadata,
+  LiveObject,
+  OwnerReference,
+  Secret,
+} from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { ProvidedPems, ProvidedSide } from '../../adapters/pki/validate-user-certificates.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
@@ -259,7 +264,10 @@ function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveObject): 
 /** Returns `secret` with the Certificate as an owner, or undefined if the Certificate already owns it. */
 function withCertificateOwner(secret: LiveObject<Secret>, certificate: LiveObject): Secret | undefined {
   const others = (secret.metadata.ownerReferences ?? []).filter(({ kind }) => kind !== CERTIFICATE.kind);
-  const metadata = { ...secret.metadata, ownerReferences: [...others, ownerReferenceTo(certificate)] };
+  const metadata: KubeMetadata = {
+    ...secret.metadata,
+    ownerReferences: [...others, ownerReferenceTo(certificate)],
+  };
   return isOwnedBy(secret, certificate.metadata.uid) ? undefined : { ...secret, metadata };
 }
 

@@ -1,5 +1,6 @@
 /** Parses an admission.k8s.io/v1 AdmissionReview and builds the response. Pure. */
 import * as v from 'valibot';
+import type { KubeStatus } from '../../adapters/kube/kubernetes-models.ts';
 import {
   type AdmissionInput,
   type KindRules,
@@ -159,7 +160,7 @@ function bodyOf(uid: string, refusal: RuleViolation | undefined): object {
   return { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid, ...verdict } };
 }
 
-function statusOf({ field, message }: RuleViolation): object {
+function statusOf({ field, message }: RuleViolation): KubeStatus {
   return {
     status: 'Failure',
     message,

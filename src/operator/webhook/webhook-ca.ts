@@ -1,6 +1,6 @@
 import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import { dataIn } from '../../adapters/kube/kube-object.ts';
-import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
+import type { KubeMetadata, LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
@@ -123,7 +123,7 @@ function writeCa(
   const kind = { apiVersion: SECRET.apiVersion, kind: SECRET.kind };
   const fields = secretFields(ca);
   if (live === undefined) {
-    const metadata = { name, ...(namespace === undefined ? {} : { namespace }) };
+    const metadata: KubeMetadata = { name, namespace };
     return records.create(SECRET, { ...kind, metadata, ...fields }, signal);
   }
   return records.update(SECRET, { ...live, ...kind, ...fields }, signal);

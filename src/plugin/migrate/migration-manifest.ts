@@ -1,9 +1,12 @@
 /** Builds the EtcdCluster that fits a source. Pure. */
 
+import type { PersistentVolumeClaim } from '../../adapters/kube/kubernetes-models.ts';
 import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../../api/types/etcd-options-spec.ts';
 import type { AuthSpec, SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
+import { volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../../model/disk-space-budget.ts';
 import { OPTION_ROWS } from '../../model/etcd-options.ts';
 import { DEFAULT_ETCD_VERSION, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
@@ -148,12 +151,15 @@ export function migrationManifest(
 ): object {
   const { apiVersion } = ETCD_CLUSTER;
   const claimName = `${name}-backups`;
-  const store = [
+  const store: readonly [PersistentVolumeClaim, EtcdBackup] = [
     {
       apiVersion: 'v1',
       kind: CLAIM.kind,
       metadata: { name: claimName, namespace },
-      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: spec.storage?.size } } },
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        resources: { requests: { storage: String(volumeSizeOf(spec.storage)) } },
+      },
     },
     {
       apiVersion,

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
+import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import { jobPodLabelsOf } from '../../resources/labels.ts';
@@ -47,7 +48,11 @@ const EXEC_MS = 20_000;
 export async function probeSource(context: CommandContext, request: ProbeRequest): Promise<ProbedSource> {
   const { namespace } = context;
   const name = nameEndingWith(request.name, `-check-${randomBytes(3).toString('hex')}`);
-  const metadata = { name, namespace, labels: jobPodLabelsOf(request.name, name, SOURCE_CHECK_TASK) };
+  const metadata: KubeMetadata = {
+    name,
+    namespace,
+    labels: jobPodLabelsOf(request.name, name, SOURCE_CHECK_TASK),
+  };
   const pod = await checkedApi(context).create(
     POD,
     sourceCheckPod(metadata, request.image, request.connection),

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type {
   EndpointSlice,
   LiveObject,
+  OwnerReference,
   Service,
   ServicePort,
   ServiceSpec,
@@ -32,7 +33,7 @@ const ENDPOINT_SLICE: ResourceType<EndpointSlice> = {
   kind: 'EndpointSlice',
   plural: 'endpointslices',
 };
-const CLIENT_PORT = { name: 'client', port: PORTS.client, protocol: 'TCP' };
+const CLIENT_PORT: ServicePort = { name: 'client', port: PORTS.client, protocol: 'TCP' };
 /** The fields of a Service before it was redirected, as JSON. */
 const ORIGINAL_SPEC_ANNOTATION = 'etcd.etcd.io/original-spec';
 /** Asks Helm and Argo CD not to delete the Service when it is removed from their manifests. */
@@ -84,7 +85,11 @@ export async function redirectServices(
       const { selector: before, publishNotReadyAddresses = false } = spec;
       // A repeated redirect keeps the annotation that it finds.
       const original = {
-        [ORIGINAL_SPEC_ANNOTATION]: JSON.stringify({ selector: before, ports, publishNotReadyAddresses }),
+        [ORIGINAL_SPEC_ANNOTATION]: JSON.stringify({
+          selector: before,
+          ports,
+          publishNotReadyAddresses,
+        } satisfies ServiceSpec),
       };
       const { metadata } = detached(old);
       await api.update(SERVICE, {
@@ -132,7 +137,7 @@ export async function redirectPodNames(
   { sourceMembers = [] }: MigrationStatus,
 ): Promise<boolean> {
   const { name: cluster, namespace = '', uid = '' } = metadata;
-  const ownerReferences = [
+  const ownerReferences: readonly OwnerReference[] = [
     { ...ownerReferenceOf(cluster, uid), controller: false, blockOwnerDeletion: false },
   ];
   const sorted = sourceMembers.toSorted((a, b) => (a.peerURL < b.peerURL ? -1 : 1));

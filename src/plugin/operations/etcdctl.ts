@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import type { Container, PodSpec, VolumeProjection } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { TLS_PATH } from '../../resources/container-paths.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
@@ -127,7 +128,7 @@ function separatePodArguments(
 ): readonly string[] {
   const names = objectNamesOf(cluster.metadata.name);
   const name = `${names.cluster}-etcdctl-${randomBytes(SUFFIX_BYTES).toString('hex')}`;
-  const container = {
+  const container: Container = {
     name,
     image,
     command,
@@ -137,11 +138,11 @@ function separatePodArguments(
     volumeMounts: [{ name: 'tls', mountPath: directory, readOnly: true }],
   };
 
-  const filesOf = (secret: string, ...keys: readonly string[]) => ({
+  const filesOf = (secret: string, ...keys: readonly string[]): VolumeProjection => ({
     secret: { name: mountedSecretOf(secret, tls), items: keys.map((key) => ({ key, path: key })) },
   });
   const sources = [filesOf(names.agentSecret, 'tls.crt', 'tls.key'), filesOf(names.serverSecret, 'ca.crt')];
-  const spec = {
+  const spec: PodSpec = {
     restartPolicy: 'Never',
     automountServiceAccountToken: false,
     securityContext: POD_SECURITY,

@@ -3,6 +3,7 @@
  * fields that may contain secrets are redacted.
  */
 
+import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import { runDoctorChecks } from '../diagnose/doctor-checks.ts';
 import { explain } from '../diagnose/explain-cluster-problems.ts';
@@ -27,7 +28,7 @@ export function supportBundle(observation: Examination, programs: CommandPrefixe
   const { cluster, pods, claims, backups, restores, operators, complaints, storageClasses, closingPolicies } =
     observation;
   const { name, namespace, uid, generation, creationTimestamp, deletionTimestamp } = cluster.metadata;
-  const metadata = { name, namespace, uid, generation, creationTimestamp, deletionTimestamp };
+  const metadata: KubeMetadata = { name, namespace, uid, generation, creationTimestamp, deletionTimestamp };
   return {
     observedAt: new Date(observation.atMs).toISOString(),
     status: clusterReportOf(observation, observation.atMs),

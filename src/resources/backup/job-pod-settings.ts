@@ -5,7 +5,6 @@ import type { PodSpec } from '../../adapters/kube/kubernetes-models.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
-import { valueAt } from '../../api/validation/value-at-field-path.ts';
 import { CLUSTER_LABEL, jobPodLabelsOf } from '../labels.ts';
 import { POD_MERGE_KEYS } from '../pod-merge-keys.ts';
 import { findPatchFault, strategicMerge } from '../strategic-merge.ts';
@@ -40,10 +39,10 @@ export function inheritedTemplates(members: PodTemplateSpec = {}): readonly JobP
   const meshEntries = (entries: Readonly<Record<string, string>> = {}) =>
     Object.fromEntries(Object.entries(entries).filter(([key]) => MESH_KEY.test(key)));
   const placementOf = (fields: object): PassThrough => {
-    const nodeAffinity = valueAt(fields, 'affinity.nodeAffinity');
+    const nodeAffinity = (fields as Partial<PodSpec>).affinity?.nodeAffinity;
     return {
       ...Object.fromEntries(Object.entries(fields).filter(([name]) => INHERITED_FIELDS.includes(name))),
-      ...(nodeAffinity === undefined ? {} : { affinity: { nodeAffinity } }),
+      ...(nodeAffinity === undefined ? {} : ({ affinity: { nodeAffinity } } satisfies Partial<PodSpec>)),
     };
   };
   const metadata = {

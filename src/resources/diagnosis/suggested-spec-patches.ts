@@ -17,7 +17,7 @@ export function memoryLimitOf({ resources }: Pick<EtcdClusterSpec, 'resources'>)
 /**
  * Returns a patch that sets the memory limit to twice the current limit or database size, and at least to the default.
  */
-export function moreMemoryPatch(spec: EtcdClusterSpec, databaseBytes = 0): object {
+export function moreMemoryPatch(spec: EtcdClusterSpec, databaseBytes = 0): EtcdClusterSpec {
   const { requests, limits } = etcdResourcesOf(spec.resources);
   const defaults = memoryLimitOf({}) ?? GIBIBYTE;
   const bytes = Math.max(memoryLimitOf(spec) ?? defaults, databaseBytes);
@@ -35,7 +35,7 @@ export function quotaBytesOf({ storage, etcd }: EtcdClusterSpec): number {
 }
 
 /** Returns a patch that doubles the quota and expands the volume if necessary. Volumes never shrink. */
-export function moreSpacePatch(spec: EtcdClusterSpec): object {
+export function moreSpacePatch(spec: EtcdClusterSpec): EtcdClusterSpec {
   const volumeBytes = parseQuantity(volumeSizeOf(spec.storage)) ?? 0;
   const quotaBytes = 2 * quotaBytesOf(spec);
   let size = Math.ceil(volumeBytes / GIBIBYTE);
@@ -52,7 +52,7 @@ export function moreSpacePatch(spec: EtcdClusterSpec): object {
  * Returns a patch that resets etcd's resource requests to the defaults, or undefined if they do not exceed the
  * defaults.
  */
-export function defaultRequestsPatch({ resources }: EtcdClusterSpec): object | undefined {
+export function defaultRequestsPatch({ resources }: EtcdClusterSpec): EtcdClusterSpec | undefined {
   const defaults = etcdResourcesOf(undefined).requests ?? {};
   const current = etcdResourcesOf(resources).requests ?? {};
   const isMore = Object.entries(defaults).some(
@@ -62,7 +62,10 @@ export function defaultRequestsPatch({ resources }: EtcdClusterSpec): object | u
 }
 
 /** Returns a patch that expands the volumes by `extraBytes`, or doubles them if that amount is unknown. */
-export function largerVolumePatch({ storage }: EtcdClusterSpec, extraBytes: number | undefined): object {
+export function largerVolumePatch(
+  { storage }: EtcdClusterSpec,
+  extraBytes: number | undefined,
+): EtcdClusterSpec {
   const volumeBytes = parseQuantity(volumeSizeOf(storage)) ?? 0;
   return { storage: { size: `${Math.ceil((volumeBytes + (extraBytes ?? volumeBytes)) / GIBIBYTE)}Gi` } };
 }

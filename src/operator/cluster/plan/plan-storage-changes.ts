@@ -81,7 +81,7 @@ function isMismatched(
   // The API server fills in the default StorageClass, so if the spec names none, a PVC of any existing class may be
   // correct.
   const isOfDefault = desired?.spec?.storageClassName === undefined && !missing.includes(classOf(claim));
-  const spec = isOfDefault ? { ...pendingSpec, storageClassName: undefined } : pendingSpec;
+  const spec: ClaimSpec = isOfDefault ? { ...pendingSpec, storageClassName: undefined } : pendingSpec;
   return desired === undefined || !isSameSpec(spec, desired);
 }
 

@@ -1,6 +1,6 @@
 /** Checks that a new volume can be provisioned, mounted and written, and removes the objects of the check afterward. */
 
-import type { Job, LiveObject } from '../../../adapters/kube/kubernetes-models.ts';
+import type { Job, KubeMetadata, LiveObject } from '../../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { findCause, withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import { CLAIM, JOB } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -94,7 +94,11 @@ async function runJob(
     return end.kind === 'continue' ? POLL : end;
   }
   if (isComplete(found.value)) {
-    const metadata = { ...place, uid: check.uid, annotations: { [CHECK_PASSED_ANNOTATION]: 'true' } };
+    const metadata: KubeMetadata = {
+      ...place,
+      uid: check.uid,
+      annotations: { [CHECK_PASSED_ANNOTATION]: 'true' },
+    };
     const marked = await writer.apply(CLAIM, { metadata }, signal, FIELD_MANAGER);
     return unlessChanged(`PersistentVolumeClaim ${check.name}`, marked);
   }

@@ -1,6 +1,10 @@
 /** Prepares a cluster before any other object exists: its finalizer, its learner limit and its formation record. */
 
-import type { LiveObject, PersistentVolumeClaim } from '../../../adapters/kube/kubernetes-models.ts';
+import type {
+  KubeMetadata,
+  LiveObject,
+  PersistentVolumeClaim,
+} from '../../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../../api/annotations.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
@@ -51,7 +55,7 @@ export const ensureClusterFinalizer: ReconcileStep = async ({ observed, writer, 
   }
   // The UID prevents the apply from re-creating a cluster that was deleted in the meantime.
   const { name, namespace, uid } = observed;
-  const desired = { name, namespace, uid, finalizers: [FINALIZER], annotations };
+  const desired: KubeMetadata = { name, namespace, uid, finalizers: [FINALIZER], annotations };
   const outcome = await writer.apply(ETCD_CLUSTER, { apiVersion, kind, metadata: desired }, signal);
   return outcome.kind === 'done' ? CONTINUE : failed('the finalizer', outcome);
 };
@@ -136,7 +140,10 @@ async function checkExistingRecord(
         ? blockedBy(nameTaken(`StatefulSet ${observed.name}`))
         : failed('the StatefulSet', set);
     }
-    const metadata = { ...desired.metadata, resourceVersion: found.value.metadata.resourceVersion };
+    const metadata: KubeMetadata = {
+      ...desired.metadata,
+      resourceVersion: found.value.metadata.resourceVersion,
+    };
     const replaced = await records.update(CONFIG_MAP, { ...desired, metadata }, signal);
     return replaced.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', replaced);
   }

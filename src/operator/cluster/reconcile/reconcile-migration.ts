@@ -1,6 +1,7 @@
 /** The steps of a live migration. The agents make the membership changes that each state calls for. */
 
 import type {
+  KubeMetadata,
   LiveObject,
   Namespace,
   OwnerReference,
@@ -97,7 +98,7 @@ async function writeMigration(
     record: formatFormationRecord(step.formation, before['record']),
     [MIGRATION_KEY]: JSON.stringify(step.migration),
   };
-  const metadata = { ...edit(live.value).metadata, resourceVersion: record.resourceVersion };
+  const metadata: KubeMetadata = { ...edit(live.value).metadata, resourceVersion: record.resourceVersion };
   return unlessChanged(
     'the formation ConfigMap',
     await records.update(CONFIG_MAP, { ...live.value, metadata, data }, signal),

@@ -1,5 +1,6 @@
 /** The steps that create, expand and protect the members' PVCs, and that delete them after a scale-down. */
 
+import type { KubeMetadata } from '../../../adapters/kube/kubernetes-models.ts';
 import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS, claimTemplateOf } from '../../../resources/claim-template.ts';
 import { CLAIM, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -47,7 +48,7 @@ export async function createPvc(
 ): Promise<void> {
   const template = claimTemplateOf(resolved);
   if (template !== undefined) {
-    const metadata = { ...template.metadata, name, namespace: observed.namespace };
+    const metadata: KubeMetadata = { ...template.metadata, name, namespace: observed.namespace };
     await records.create(CLAIM, { ...template, metadata }, signal);
   }
 }
@@ -58,7 +59,12 @@ export const growVolumes: ReconcileStep = async ({ observed, writer }, signal) =
   const spec = { resources: { requests: { storage: size } } };
   return runForEach(claims, async ({ name, uid }) => {
     // An apply without the labels would remove the labels that were applied before.
-    const metadata = { name, namespace: observed.namespace, uid, labels: selectorLabelsOf(observed.name) };
+    const metadata: KubeMetadata = {
+      name,
+      namespace: observed.namespace,
+      uid,
+      labels: selectorLabelsOf(observed.name),
+    };
     const outcome = await writer.apply(CLAIM, { metadata, spec }, signal);
     return unlessChanged(`the expansion of PersistentVolumeClaim ${name} to ${size}`, outcome);
   });
@@ -78,7 +84,7 @@ export const protectPvcsFromPruning: ReconcileStep = async ({ observed, writer }
   const { namespace } = observed;
   const prunable = observed.claims.filter((claim) => claim.isPrunable && !claim.deleting);
   return runForEach(prunable, async ({ name, uid }) => {
-    const metadata = { name, namespace, uid, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS };
+    const metadata: KubeMetadata = { name, namespace, uid, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS };
     const outcome = await writer.apply(CLAIM, { metadata }, signal, FIELD_MANAGER);
     return unlessChanged(`PersistentVolumeClaim ${name}`, outcome);
   });

@@ -1,5 +1,6 @@
 /** The steps that start a recovery, and that make other changes wait for a restore. */
 
+import type { KubeMetadata } from '../../../adapters/kube/kubernetes-models.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../../api/annotations.ts';
 import type { CustomObject } from '../../../api/custom-resource-kinds.ts';
 import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
@@ -91,7 +92,7 @@ export const beginRecovery: ReconcileStep = async ({ observed, records }, signal
   }
 
   const { apiVersion, kind } = ETCD_RESTORE;
-  const metadata = {
+  const metadata: KubeMetadata = {
     name: restore,
     namespace,
     // The finalizer is set at creation, so that every deletion is recorded as a cancellation.

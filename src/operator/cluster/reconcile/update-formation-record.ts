@@ -1,5 +1,6 @@
 /** The steps that update the formation ConfigMap of a cluster by compare-and-swap. */
 
+import type { KubeMetadata } from '../../../adapters/kube/kubernetes-models.ts';
 import { ADOPTION_KEY } from '../../../model/adoption-record.ts';
 import { APPLIED_KEY, formatAppliedIndexRecord } from '../../../model/applied-index-record.ts';
 import { FORM_WITHOUT_KEY, type FormationRecord } from '../../../model/cluster-formation-record.ts';
@@ -61,7 +62,7 @@ async function replaceRecord(
 ): Promise<ReconcileStepResult> {
   const notes = observed.record.kind === 'present' ? observed.record.notes : undefined;
   const object = formationConfigMap(resolved, record, { ...notes, ...entries });
-  const metadata = { ...object.metadata, resourceVersion };
+  const metadata: KubeMetadata = { ...object.metadata, resourceVersion };
   const outcome = await records.update(CONFIG_MAP, { ...object, metadata }, signal);
   return outcome.kind === 'done' || outcome.kind === 'conflict'
     ? CONTINUE
