@@ -29,15 +29,16 @@ export function chooseSurvivor<T extends Pick<Survivor, 'name' | 'last'>>(
     .reduce<T | undefined>((best, each) => (mayHaveMore(each.last, best?.last) ? each : best), undefined);
 }
 
-/** Returns the other survivors whose log is unreadable or ahead of `chosen`. Only the user may discard their data. */
+/** Returns the other survivors whose data differs, or whose log is unreadable or ahead of `chosen`. Only the user may discard their data. */
 export function rivalsOf(chosen: Survivor, survivors: readonly Survivor[]): readonly Survivor[] {
   const kept = chosen.last;
   return survivors.filter(
-    ({ name, last }) =>
+    ({ name, last, isDisputed }) =>
       name !== chosen.name &&
       last !== undefined &&
       kept !== undefined &&
-      ('index' in kept ? riskOfDiscarding(last, kept) !== undefined : 'index' in last),
+      (isDisputed !== chosen.isDisputed ||
+        ('index' in kept ? riskOfDiscarding(last, kept) !== undefined : 'index' in last)),
   );
 }
 

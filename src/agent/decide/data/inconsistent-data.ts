@@ -7,7 +7,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { HashCheck, MemberView } from '../../../model/agent-observed-state.ts';
 import { waitedMs } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
-import { type EtcdId, type Member, votersOf } from '../../../model/member.ts';
+import { type EtcdId, type Member, quorumOf, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { decideLeadershipTransfer, removeMember, wait, writeMarker } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
@@ -299,7 +299,8 @@ export function decideRejectedByPeers(
 
   const marker = markerOf(view);
   const message = `${found}, but ${doubt}. ${DIVIDED_ADVICE}`;
-  return verdict === 'equal' && marker !== undefined && !isDisputed(view)
+  const differsFromMajority = verdict === 'equal' && peers.members.length >= quorumOf(voters.length);
+  return differsFromMajority && marker !== undefined && !isDisputed(view)
     ? writeMarker({ ...marker, disputedMember: memberId }, 'starting', 'HashMismatch', message)
     : wait('starting', 'HashMismatch', message);
 }

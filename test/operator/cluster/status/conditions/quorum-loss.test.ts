@@ -46,6 +46,16 @@ it('prefers a database whose lost WAL entries include an election to a member th
   assert.equal(chooseSurvivor(NEWEST, survivorsOf(observed))?.name, 'demo-1');
 });
 
+it('lets only the user discard disputed data, although its log is behind', () => {
+  const { observed } = anObservedCluster(3)
+    .withoutPod(1)
+    .gated(0, 'QuorumLost')
+    .gated(2, 'QuorumLost')
+    .withAgentStatus(0, { lastEntry: { term: '3', index: '100' }, isDisputed: true })
+    .withAgentStatus(2, { lastEntry: { term: '3', index: '900' } });
+  assert.match(quorumLostCondition(observed).message, /demo-0 may have writes that demo-2 lacks/);
+});
+
 it('does not expect a member with disputed data to complete a quorum', () => {
   const decision = { since: new Date(NOW_MS).toISOString() };
   const starting = anObservedCluster(2)
