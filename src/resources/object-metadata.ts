@@ -21,9 +21,9 @@ export function objectMetadata(
   const second = migrationOwnerUid === undefined ? [] : [migrationOwnerReferenceOf(names, migrationOwnerUid)];
   return {
     name,
-    ...(namespace === undefined ? {} : { namespace }),
+    ...(namespace === undefined ? {} : ({ namespace } satisfies Partial<KubeMetadata>)),
     labels: labelsOf({ name: names.cluster, version, isManaged }, component),
-    ...(annotations === undefined ? {} : { annotations }),
+    ...(annotations === undefined ? {} : ({ annotations } satisfies Partial<KubeMetadata>)),
     ...(isManaged
       ? ({
           ownerReferences: [ownerReferenceOf(names.cluster, ownerUid), ...second],

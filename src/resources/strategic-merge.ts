@@ -61,7 +61,9 @@ function mergeMaps(base: PassThrough, patch: PassThrough, keys: MergeKeys, path:
   if (directive === 'delete') {
     return {};
   }
-  const merged = new Map(directive === 'replace' ? [] : Object.entries(base));
+  // A field that is not set must not determine the order, on which the digest of a template depends.
+  const kept = Object.entries(base).filter(([, value]) => value !== undefined);
+  const merged = new Map(directive === 'replace' ? [] : kept);
   for (const [name, value] of Object.entries(fields)) {
     if (value === null) {
       merged.delete(name);

@@ -98,13 +98,12 @@ export function runBackups(name: string, { output }: OutputArguments, command: C
 
 async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
   // The storage libraries are loaded only here, so that they do not slow down other commands.
-  const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summarizeStoredBackups: summaryOf }] =
-    await Promise.all([
-      import('../../adapters/backup-store/parse-store-url.ts'),
-      import('../../adapters/backup-store/open-store.ts'),
-      import('../../backup-catalog/list-stored-backups.ts'),
-      import('../../backup-catalog/summarize-stored-backups.ts'),
-    ]);
+  const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summarizeStoredBackups }] = await Promise.all([
+    import('../../adapters/backup-store/parse-store-url.ts'),
+    import('../../adapters/backup-store/open-store.ts'),
+    import('../../backup-catalog/list-stored-backups.ts'),
+    import('../../backup-catalog/summarize-stored-backups.ts'),
+  ]);
   const settings = parseStoreUrl(url, process.env);
   if (settings === undefined) {
     command.error(
@@ -118,7 +117,7 @@ async function listStoreDirectly(url: string, command: Command, signal: AbortSig
     return {
       location: store.place,
       time,
-      histories: summaryOf((await readCatalog(store, '', signal)).histories),
+      histories: summarizeStoredBackups((await readCatalog(store, '', signal)).histories),
     };
   } finally {
     await store.close();
