@@ -13,8 +13,8 @@ import { filesOfSuite, SUITES } from './test-suites.ts';
 import { prepareTools } from './tools/test-tools.ts';
 
 const root = join(import.meta.dirname, '..');
-/** Tuned for two cores. Contract tests mostly wait for etcd, whereas scenario tests start many processes. */
-const FILES_AT_ONCE: Readonly<Record<string, number>> = { contract: 3 };
+/** Tuned for two cores. Contract tests and unit tests often wait, whereas scenario tests start many processes. */
+const FILES_AT_ONCE: Readonly<Record<string, number>> = { contract: 3, fast: 3 };
 const FILES_AT_ONCE_DEFAULT = 2;
 /** The timeout for every test. The slowest tests form a cluster on a loaded machine. */
 const TEST_TIMEOUT_MS = 300_000;

@@ -8,12 +8,15 @@ import { AUTH, E2E_SHARDS, shard } from './e2e-shards.ts';
 
 const etcd = (minor: string): Variables => ({ QUORATE_TEST_ETCD: minor });
 
-const CORE_SCENARIOS = ['forming', 'demo'];
-
-const EXTENDED_SCENARIOS = ['leaving', 'identity', 'restoring', 'histories', 'histories/check-history'];
-
-/** One file for each simulator: of the agents, the operator, migrations and the chart. */
-const CORE_SIMULATIONS = ['simulation', 'operator/restores', 'migration/stories', 'chart/releases'];
+const EXTENDED_SCENARIOS = [
+  'forming',
+  'demo',
+  'leaving',
+  'identity',
+  'restoring',
+  'histories',
+  'histories/check-history',
+];
 
 const OTHER_SCENARIOS = [
   'address-families',
@@ -80,8 +83,18 @@ export const GATE: readonly TestGroup[] = [
     steps: [
       { command: ['make', '--no-print-directory', 'check'] },
       { suite: 'unit', env: etcd('3.6') },
-      { suite: 'simulation', files: CORE_SIMULATIONS, env: { SIM_STEPS: '200000' } },
-      { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
+      {
+        suite: 'simulation',
+        files: ['simulation', 'operator/restores', 'migration/stories', 'chart/releases'],
+        titles: [
+          'no invariant breaks',
+          'finish a restore although a terminating Pod',
+          'starts again on the volumes of members that have left',
+          'keep their invariants in each story',
+        ],
+        env: { SIM_STEPS: '200000' },
+      },
+      smokeTest('3.6'),
     ],
   },
   {

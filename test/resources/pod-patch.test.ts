@@ -28,7 +28,12 @@ describe('a Pod spec patch', () => {
   }
 
   it('changes nothing if it is empty', () => {
-    assert.deepEqual(podOf({}), podTemplate(aResolvedSpec()).spec);
+    assert.equal(JSON.stringify(podOf({})), JSON.stringify(podTemplate(aResolvedSpec()).spec));
+  });
+
+  it('appends new fields in its own order, on which the digest of the template depends', () => {
+    const patch = { dnsPolicy: 'ClusterFirst', nodeSelector: { disk: 'fast' } };
+    assert.deepEqual(Object.keys(podOf(patch)).slice(-2), Object.keys(patch));
   });
 
   it('puts new containers before the existing containers, which keep their order', () => {

@@ -37,6 +37,14 @@ test('a git URL installs a quorate whose demo works, without make or a compiler'
   await checkInstalled(t, join(project, 'node_modules', '.bin', 'quorate'));
 });
 
+test('a fresh checkout installs the plugin', LIMITS, async (t) => {
+  const folder = temporaryFolder(t);
+  const repository = join(folder, 'repository');
+  commitCopy(repository);
+  await run(t, 'npm', ['install', '--global', '--prefix', folder, '.'], repository);
+  assert.match((await run(t, join(folder, 'bin', 'kubectl-etcd'), ['--help'], folder)).stdout, /why/);
+});
+
 /**
  * Checks that the demo works, and that the bundles are identical to those of this checkout, which shows that they
  * contain the library versions of the lock file.
