@@ -2,13 +2,14 @@
 
 import type { EtcdPerformanceCounters } from '../../adapters/etcd/read-performance-metrics.ts';
 import type { MemberView } from '../../model/agent-observed-state.ts';
-import { SLOW_DISK_MS } from '../decide/running/move-slow-leader.ts';
+import { HASH_MS_PER_BYTE, SLOW_DISK_MS } from '../decide/running/move-slow-leader.ts';
 
 export type Reading = EtcdPerformanceCounters & {
   readonly readAtMs: number;
   readonly isStatusLate: boolean;
   /** The CPU time that etcd can use for one thread, as a share of a core. */
   readonly cpuLimit: number;
+  readonly databaseBytes: number | undefined;
 };
 
 export type DiskSample = {
@@ -18,6 +19,8 @@ export type DiskSample = {
   /** The time that a write took, or has taken so far. 0 if there was none. */
   readonly writeMs: number;
   /** For how long the database had been blocked at the end of the sample. */
+  readonly blockedMs: number;
+  /** The last part of that time, for which the disk is the only explanation. */
   readonly stalledMs: number;
   readonly lateHeartbeats: number;
 };
@@ -41,7 +44,7 @@ const SLOW_COMMIT_MS = 1_000;
 /** bbolt syncs its data and then its meta page. Otherwise, a member with commits would seem twice as slow as its peers. */
 const SYNCS_PER_COMMIT = 2;
 
-/** An etcd that uses this share of its CPU while its database is blocked is computing a hash, not waiting for its disk. */
+/** An etcd that uses this share of its CPU while its database is blocked may be computing a hash. */
 const BUSY_CPU_SHARE = 0.3;
 
 /** The period in which late heartbeats are counted. */
@@ -59,7 +62,9 @@ export function withSample(
 
   const [fromMs, toMs] = [before.readAtMs, after.readAtMs];
   const syncs = after.syncs - before.syncs;
-  const stalledMs = isBlocked(before, after) ? (samples.at(-1)?.stalledMs ?? 0) + toMs - fromMs : 0;
+  const blockedMs = isBlocked(before, after) ? (samples.at(-1)?.blockedMs ?? 0) + toMs - fromMs : 0;
+  const isStalled = blockedMs > 0 && !mayBeComputing(before, after, blockedMs);
+  const stalledMs = isStalled ? (samples.at(-1)?.stalledMs ?? 0) + toMs - fromMs : 0;
   const grown = (field: 'commits' | 'commitSeconds'): number =>
     (after.backend?.[field] ?? 0) - (before.backend?.[field] ?? 0);
   const commitMs = averageMs(grown('commitSeconds'), grown('commits'));
@@ -73,7 +78,7 @@ export function withSample(
 
   return [
     ...samples.filter((each) => toMs - each.toMs < KEPT_MS),
-    { fromMs, toMs, syncs, writeMs, stalledMs, lateHeartbeats },
+    { fromMs, toMs, syncs, writeMs, blockedMs, stalledMs, lateHeartbeats },
   ];
 }
 
@@ -88,11 +93,17 @@ function isBlocked(before: Reading, after: Reading): boolean {
     return false;
   }
 
-  const cpuShare = ((second.cpuSeconds - first.cpuSeconds) * 1_000) / (after.readAtMs - before.readAtMs);
   const isApplyStuck =
     first.committedIndex > first.appliedIndex && second.appliedIndex === first.appliedIndex;
-  const isBusy = second.isInMaintenance || cpuShare >= BUSY_CPU_SHARE * after.cpuLimit;
-  return !isBusy && (isApplyStuck || (before.isStatusLate && after.isStatusLate));
+  return !second.isInMaintenance && (isApplyStuck || (before.isStatusLate && after.isStatusLate));
+}
+
+/** A blocked leader also uses CPU time to replicate writes, so that use counts only for as long as a hash can take. */
+function mayBeComputing(before: Reading, after: Reading, blockedMs: number): boolean {
+  const { cpuLimit, databaseBytes = Number.POSITIVE_INFINITY } = after;
+  const cpuMs = ((after.backend?.cpuSeconds ?? 0) - (before.backend?.cpuSeconds ?? 0)) * 1_000;
+  const isBusy = cpuMs >= BUSY_CPU_SHARE * cpuLimit * (after.readAtMs - before.readAtMs);
+  return isBusy && blockedMs * cpuLimit < databaseBytes * HASH_MS_PER_BYTE;
 }
 
 export function summarizeSamples(

@@ -77,14 +77,21 @@ export class EtcdPerformanceMonitor {
     };
   }
 
-  async #sample({ etcd, self }: MemberView, nowMs: number, signal: AbortSignal): Promise<void> {
+  async #sample({ etcd, self, volume }: MemberView, nowMs: number, signal: AbortSignal): Promise<void> {
     const counters = await this.#deps.etcdPace.read(signal);
     if (counters === undefined) {
       return;
     }
 
     const cpuLimit = Math.min(1, (self.milliCpu ?? 1_000) / 1_000);
-    const reading = { ...counters, readAtMs: nowMs, cpuLimit, isStatusLate: isStatusLate(etcd) };
+    const databaseBytes = volume.kind === 'readable' ? volume.space?.databaseBytes : undefined;
+    const reading = {
+      ...counters,
+      readAtMs: nowMs,
+      cpuLimit,
+      databaseBytes,
+      isStatusLate: isStatusLate(etcd),
+    };
     this.#samples = withSample(this.#samples, this.#before, reading);
     this.#before = reading;
 

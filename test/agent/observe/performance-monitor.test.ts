@@ -3,8 +3,9 @@ import { describe, it } from 'node:test';
 import type { EtcdPerformanceCounters } from '../../../src/adapters/etcd/read-performance-metrics.ts';
 import { EtcdPerformanceMonitor, WriteProbe } from '../../../src/agent/observe/performance-monitor.ts';
 import type { Decision } from '../../../src/model/agent-decision.ts';
+import type { MemberView } from '../../../src/model/agent-observed-state.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
-import { aMemberView, memberId, running } from '../../support/member-view-fixture.ts';
+import { aMemberView, dataVolume, memberId, running } from '../../support/member-view-fixture.ts';
 
 const UNRESPONSIVE = aMemberView({ etcd: { kind: 'unresponsive' } });
 const RUNNING = aMemberView({ etcd: running() });
@@ -105,6 +106,29 @@ for (const [what, change, isStalled] of [
     for (const step of [0, 1, 2]) {
       const others = { backend: { ...idle, ...change(step) } };
       seen.push((await see({ count: 1, seconds: 0, others }, UNRESPONSIVE, 1_200)).isDiskStalled);
+    }
+    assert.deepEqual(seen, [undefined, undefined, isStalled]);
+  });
+}
+
+for (const [databaseBytes, isStalled] of [
+  [1e6, true],
+  [1e9, undefined],
+] as const) {
+  it(`CPU use ${isStalled ? 'does not explain' : 'explains'} a blocked database of ${databaseBytes} bytes`, async () => {
+    const { see } = anEtcd();
+    const view = { ...UNRESPONSIVE, volume: { ...dataVolume(), space: { databaseBytes } } } as MemberView;
+    const stuck = {
+      commits: 0,
+      commitSeconds: 0,
+      committedIndex: 9,
+      appliedIndex: 5,
+      isInMaintenance: false,
+    };
+    const seen = [];
+    for (const cpuSeconds of [0, 1, 2]) {
+      const others = { backend: { ...stuck, cpuSeconds } };
+      seen.push((await see({ count: 1, seconds: 0, others }, view, 1_200)).isDiskStalled);
     }
     assert.deepEqual(seen, [undefined, undefined, isStalled]);
   });

@@ -22,7 +22,7 @@ const SPEEDUP_MIN = 2;
 const LATE_PER_FOLLOWER_MIN = 10;
 
 /** A hash blocks the database for 9 s per GB, and for longer if the database does not fit in memory. */
-const HASH_MS_PER_BYTE = 60_000 / 1e9;
+export const HASH_MS_PER_BYTE = 60_000 / 1e9;
 
 const DISK_ADVICE = 'Give this member a faster volume, or check which other workloads use the disk.';
 
