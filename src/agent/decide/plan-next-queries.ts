@@ -13,7 +13,7 @@ import { isListedElsewhere } from './membership/correct-peer-url.ts';
 import { awaitsClientPort } from './membership/promotion.ts';
 import { mayBeMigrating } from './migration/join-source.ts';
 import { isSlowLeader } from './running/move-slow-leader.ts';
-import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
+import { isOwnWithoutRecord, markerOf, walOf } from './startup/volume-data-ownership.ts';
 import { isReceivingDatabase } from './startup/wait-while-etcd-starts.ts';
 import { TIMEOUTS_MS } from './timeouts.ts';
 
@@ -191,7 +191,7 @@ function isSelf(view: MemberView, memberId: string): boolean {
  * if a start has failed, as the start of a removed member does.
  */
 function mayStartImmediately(view: MemberView): boolean {
-  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  const wal = walOf(view);
   const marker = markerOf(view);
   return (
     wal?.kind === 'present' &&

@@ -14,6 +14,7 @@ import type { MembershipCalls } from '../act/membership-calls.ts';
 import type { Rules } from '../decide/decision-functions.ts';
 import { leaveBudgetMs, memberListSources, staysInCluster } from '../decide/leave/decide-prestop-action.ts';
 import type { LeaveRequests, LeaveVerdict, LeaveView } from '../decide/leave/prestop-decision-types.ts';
+import { walOf } from '../decide/startup/volume-data-ownership.ts';
 import type { KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
 import {
@@ -197,7 +198,7 @@ async function queryVoters(
   );
   // The source is queried only instead of the local etcd.
   const ordinals = migration !== undefined && all.length > 1 ? all.filter((other) => other !== ordinal) : all;
-  const wal = volume.kind === 'readable' ? volume.wal : undefined;
+  const wal = walOf({ volume });
   const clusterIdOnDisk = wal?.kind === 'present' ? wal.clusterId : null;
   const clusterId = etcd.kind === 'running' ? etcd.status.clusterId : clusterIdOnDisk;
   return clusterId === null || ordinals.length === 0

@@ -11,7 +11,7 @@ import { type EtcdId, type Member, quorumOf, votersOf } from '../../../model/mem
 import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { decideLeadershipTransfer, removeMember, wait, writeMarker } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
-import { markerOf } from '../startup/volume-data-ownership.ts';
+import { markerOf, walOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { copyToVerify, doubtAboutWitnesses } from './independent-witnesses.ts';
 
@@ -307,7 +307,7 @@ export function decideRejectedByPeers(
 
 /** etcd's own check does not protect disputed data, because the check passes after the peers have compacted. */
 export function isDisputed(view: MemberView): boolean {
-  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  const wal = walOf(view);
   return wal?.kind === 'present' && markerOf(view)?.disputedMember === wal.memberId;
 }
 

@@ -2,7 +2,7 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
-import { markerOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { markerOf, versionedRecordOf, walOf } from '../startup/volume-data-ownership.ts';
 import { isFencedForRecovery } from './keep-etcd-stopped-for-recovery.ts';
 
 /**
@@ -34,7 +34,7 @@ export function stopForRestore(view: MemberView): Decision | undefined {
 function isReplaced(view: MemberView): boolean {
   const { record, restore } = versionedRecordOf(view) ?? {};
   const marker = markerOf(view);
-  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  const wal = walOf(view);
   if (
     record === undefined ||
     restore?.replaces === undefined ||

@@ -58,6 +58,11 @@ export function markerOf(view: MemberView): Marker | undefined {
     : undefined;
 }
 
+/** Returns the state of the WAL, or undefined if the volume cannot be read. */
+export function walOf({ volume }: Pick<MemberView, 'volume'>): Wal | undefined {
+  return volume.kind === 'readable' ? volume.wal : undefined;
+}
+
 /** Returns the formation record with its resourceVersion, if it was read and exists. */
 export function versionedRecordOf({ record }: Pick<MemberView, 'record'>): VersionedRecord | undefined {
   return record.known && record.value !== 'absent' ? record.value : undefined;
