@@ -2,7 +2,7 @@
  * Installs the Kubernetes binaries that the integration tests run. It takes them from conda-forge if micromamba is
  * on the PATH, and otherwise builds them from the Kubernetes Go module:
  *
- *     node scripts/tools/ensure-kubernetes.ts
+ *     node scripts/tools/ensure-kubernetes.ts [OTHER PROGRAM]…
  */
 
 import { spawnSync } from 'node:child_process';
@@ -13,7 +13,7 @@ import { installFromConda } from './ensure-conda-tool.ts';
 import { kubernetesBinDirectory, kubernetesVersion } from './kubernetes-binaries.ts';
 
 const VERSION = kubernetesVersion();
-const PROGRAMS = ['kube-apiserver', 'kubectl'] as const;
+const PROGRAMS = ['kube-apiserver', 'kubectl', ...process.argv.slice(2)];
 
 const folder = dirname(kubernetesBinDirectory());
 const missing = PROGRAMS.filter((name) => !existsSync(join(folder, 'bin', name)));

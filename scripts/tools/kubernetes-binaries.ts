@@ -4,7 +4,7 @@ import { cacheDirectoryOf } from './cache-directory.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** conda-forge has prebuilt binaries of this version. `.ci/with-kubernetes` reads this line. */
+/** conda-forge has prebuilt binaries of this version. `scripts/kube/lib.sh` reads this line. */
 export const KUBERNETES_VERSION = 'v1.34.3';
 
 /** Returns the version to test with. `KUBE_VERSION` overrides the default. */
