@@ -217,7 +217,8 @@ bench-data: deps etcd ## Benchmark backups, restores and the archive against etc
 # == On a Kubernetes cluster
 
 # The manifests override later edits to the fields that they set. Fields that were added to the objects are kept.
-APPLY_FLAGS := --server-side --force-conflicts
+# Kubernetes 1.22 does not know the validation rules of the CRDs, and drops them only in a client-side apply.
+APPLY_FLAGS = $(if $(shell $(KUBECTL) get --raw=/version 2>/dev/null | grep '"v1\.22\.'),--validate=false,--server-side --force-conflicts)
 
 .PHONY: kind-create
 kind-create: ## Create a kind cluster; KIND_CLUSTER=NAME

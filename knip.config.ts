@@ -12,6 +12,7 @@ export default {
         'scripts/compatibility/*.ts!',
         'scripts/supply/dependency-findings.ts!',
         'scripts/e2e/{e2e-reporter,run-e2e}.ts!',
+        'scripts/kube/webhook.ts!',
         'scripts/release/pin-base.ts!',
         'scripts/tools/ensure-{all,kubernetes}.ts!',
         'bench/*/run-*-bench.ts!',

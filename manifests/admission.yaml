@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:e671d3ce55eff2e67fcfd1f7d501840dc9bd89c3aabce1d31cc6ca364456a9f4
+# Sources: sha256:1528e3ddb24464c1d63066509e17e915ae8b5e26c8cdac7a9de5ee5d97950e82
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -298,11 +298,14 @@ spec:
     - name: isReplace
       expression: has(object.spec.restoreType) && object.spec.restoreType == 'Replace'
     - name: isRun
-      expression: "!has(object.spec.schedule) && has(object.metadata.annotations) && 'etcd.etcd.io/job' in
-        object.metadata.annotations"
+      expression: oldObject == null && !has(object.spec.schedule) && has(object.metadata.annotations) &&
+        'etcd.etcd.io/job' in object.metadata.annotations &&
+        authorizer.group('etcd.etcd.io').resource('etcdbackups').subresource('status').namespace(request.namespace).check('patch').allowed()
     - name: isUnchanged
-      expression: oldObject != null && object.spec == oldObject.spec && !(!has(oldObject.spec.schedule) &&
-        has(oldObject.metadata.annotations) && 'etcd.etcd.io/job' in oldObject.metadata.annotations)
+      expression: oldObject != null && object.spec == oldObject.spec && (!(!has(oldObject.spec.schedule) &&
+        has(oldObject.metadata.annotations) && 'etcd.etcd.io/job' in oldObject.metadata.annotations) ||
+        (!has(object.spec.schedule) && has(object.metadata.annotations) && 'etcd.etcd.io/job' in
+        object.metadata.annotations))
   validations:
     - expression: "!variables.isRestore || variables.isReplace ||
         authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).check('create').\

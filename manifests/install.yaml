@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:e671d3ce55eff2e67fcfd1f7d501840dc9bd89c3aabce1d31cc6ca364456a9f4
+# Sources: sha256:1528e3ddb24464c1d63066509e17e915ae8b5e26c8cdac7a9de5ee5d97950e82
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -130,8 +130,9 @@ spec:
                         +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                       message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
                         day, or set suspend to true to pause a backup schedule"
-                    - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                        timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                    - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                        !self.matches('=Local( |$)') &&
+                        timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >= 0)"
                       message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
                         Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
                         correct the time zone"
@@ -191,8 +192,9 @@ spec:
                             +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                           message: "drill.schedule specifies a day that does not exist in its month, so it would never run: choose
                             another day, or set suspend to true to pause a backup schedule"
-                        - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                            timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                        - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                            !self.matches('=Local( |$)') &&
+                            timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >= 0)"
                           message: "CRON_TZ in drill.schedule must be an IANA time zone with exact capitalization, such as
                             Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
                             abbreviation such as CEST: correct the time zone"
@@ -1901,9 +1903,10 @@ spec:
                           message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
                             set prefix to true to match all keys"
                     networkPolicy:
-                      description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
-                        the operator and the cluster's restore Jobs can reach the agent API. The client and
-                        metrics ports stay open.
+                      description: Creates NetworkPolicies that allow the connections of the members and of the cluster's Jobs, also
+                        in a namespace that denies traffic by default. Only members can reach the peer port.
+                        Only members, the operator and the restore Jobs can reach the agent API. The client
+                        and metrics ports stay open, and Jobs can connect to any destination.
                       type: boolean
                       default: false
                   x-kubernetes-validations:
@@ -2211,6 +2214,26 @@ spec:
                       message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
                         as 10000 for the mode revision, and a duration such as 30m or a number of hours such
                         as 1 for the mode periodic"
+                commonMetadata:
+                  description: Labels and annotations for every object that is generated for this cluster, including its Pods
+                    and the objects of its backups and restores. A change replaces the member Pods. An entry
+                    that you remove stays on existing PVCs and Secrets, and on the formation ConfigMap.
+                  type: object
+                  properties:
+                    labels:
+                      description: Labels to add, in addition to those that the operator sets.
+                      type: object
+                      additionalProperties:
+                        description: The value of a label.
+                        type: string
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        maxLength: 63
+                      maxProperties: 64
+                    annotations:
+                      description: Annotations to add.
+                      type: object
+                      additionalProperties:
+                        type: string
                 podTemplate:
                   description: Settings for the member Pods, in addition to those that the operator sets.
                   type: object
@@ -2596,8 +2619,10 @@ spec:
                                 +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                               message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
                                 choose another day, or set suspend to true to pause a backup schedule"
-                            - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                                timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                            - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                                !self.matches('=Local( |$)') &&
+                                timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >=
+                                0)"
                               message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
                                 Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
                                 abbreviation such as CEST: correct the time zone"
@@ -2773,8 +2798,14 @@ spec:
                   message: "image and repository must not both be set, because image already includes the repository: remove one
                     of them"
                 - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
-                    self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[0-9]\
-                    +') == (has(self.version) ? self.version : '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
+                    (has(self.version) ? self.image.indexOf(self.version.find('3\\\\.[0-9]+\\\\.[0-9]+'),
+                    self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+'))) +
+                    self.version.find('3\\\\.[0-9]+\\\\.[0-9]+').size() ==
+                    self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+')) +
+                    self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+').size() : self.image.indexOf('3.6.16',
+                    self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+'))) + '3.6.16'.size() ==
+                    self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+')) +
+                    self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+').size())"
                   message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
                     agents use the version field to configure etcd: correct version or image"
                 - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
@@ -2977,8 +3008,8 @@ spec:
                     - name
                 conditions:
                   description: "The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
-                    AuthReady, BackupReady, PredecessorFound, Superseded, CompactionNeeded, UpgradeBlocked and
-                    DataLost."
+                    AuthReady, BackupReady, PredecessorFound, Superseded, CompactionNeeded,
+                    QuorumConcentrated, UpgradeBlocked and DataLost."
                   type: array
                   items:
                     description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
@@ -3030,7 +3061,7 @@ spec:
                     - cause
                   properties:
                     cause:
-                      description: Why the quorum is lost. `VolumesLost` includes volumes with damaged data.
+                      description: Why the quorum is lost. `VolumesLost` means that the data of a majority is gone or damaged.
                       type: string
                       enum:
                         - MembersUnreachable
@@ -4552,9 +4583,10 @@ spec:
                               message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
                                 set prefix to true to match all keys"
                         networkPolicy:
-                          description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
-                            the operator and the cluster's restore Jobs can reach the agent API. The client
-                            and metrics ports stay open.
+                          description: Creates NetworkPolicies that allow the connections of the members and of the cluster's Jobs, also
+                            in a namespace that denies traffic by default. Only members can reach the peer
+                            port. Only members, the operator and the restore Jobs can reach the agent API. The
+                            client and metrics ports stay open, and Jobs can connect to any destination.
                           type: boolean
                           default: false
                       x-kubernetes-validations:
@@ -4867,6 +4899,27 @@ spec:
                           message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
                             as 10000 for the mode revision, and a duration such as 30m or a number of hours
                             such as 1 for the mode periodic"
+                    commonMetadata:
+                      description: Labels and annotations for every object that is generated for this cluster, including its Pods
+                        and the objects of its backups and restores. A change replaces the member Pods. An
+                        entry that you remove stays on existing PVCs and Secrets, and on the formation
+                        ConfigMap.
+                      type: object
+                      properties:
+                        labels:
+                          description: Labels to add, in addition to those that the operator sets.
+                          type: object
+                          additionalProperties:
+                            description: The value of a label.
+                            type: string
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            maxLength: 63
+                          maxProperties: 64
+                        annotations:
+                          description: Annotations to add.
+                          type: object
+                          additionalProperties:
+                            type: string
                     podTemplate:
                       description: Settings for the member Pods, in addition to those that the operator sets.
                       type: object
@@ -5250,8 +5303,10 @@ spec:
                                     +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                                   message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
                                     choose another day, or set suspend to true to pause a backup schedule"
-                                - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                                    timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                                - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                                    !self.matches('=Local( |$)') &&
+                                    timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1])
+                                    >= 0)"
                                   message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
                                     Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
                                     abbreviation such as CEST: correct the time zone"
@@ -5419,9 +5474,14 @@ spec:
                       message: "image and repository must not both be set, because image already includes the repository: remove one
                         of them"
                     - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
-                        self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[\
-                        0-9]+') == (has(self.version) ? self.version :
-                        '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
+                        (has(self.version) ? self.image.indexOf(self.version.find('3\\\\.[0-9]+\\\\.[0-9]+'),
+                        self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+'))) +
+                        self.version.find('3\\\\.[0-9]+\\\\.[0-9]+').size() ==
+                        self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+')) +
+                        self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+').size() : self.image.indexOf('3.6.16',
+                        self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+'))) + '3.6.16'.size()
+                        == self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+')) +
+                        self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+').size())"
                       message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
                         agents use the version field to configure etcd: correct version or image"
                     - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
@@ -5604,8 +5664,9 @@ spec:
                         +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                       message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
                         day, or set suspend to true to pause a backup schedule"
-                    - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                        timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                    - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                        !self.matches('=Local( |$)') &&
+                        timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >= 0)"
                       message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
                         Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
                         correct the time zone"
@@ -6207,12 +6268,13 @@ rules:
   # Additional RBAC rules for an operator that manages all namespaces.
 
   # Detects that the node of a member's local volume is permanently lost. Without these rules, you must delete the PVC manually.
+  # The status also uses these objects to explain an unschedulable Pod, and to warn about members that share a node or a zone.
   - apiGroups: ['']
     resources: [persistentvolumes]
     verbs: [get]
   - apiGroups: ['']
     resources: [nodes]
-    verbs: [list]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -6231,7 +6293,7 @@ rules:
   # Requests certificates from cert-manager if `spec.security.tls.issuerRef` is set.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
-    verbs: [create, patch]
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -6380,8 +6442,6 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:

@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { authorsPolicy, limitsPolicy, type PolicySpec, requestPolicy } from './chart/admission-policy.ts';
+import { NETWORK_PAGE, renderOperatorFlows, withFlowTable } from './chart/render-network-flows.ts';
 import { renderValuesFile, renderValuesTable } from './chart/render-values.ts';
 import { readValuesSchema } from './chart/values-schema.ts';
 import { renderDashboard } from './monitoring/dashboard.ts';
@@ -112,6 +113,8 @@ export function renderChart(root: string): ReadonlyMap<string, string> {
     [`${CHART}/files/policy-requests.yaml`, renderPolicy(requestPolicy())],
     [`${CHART}/files/policy-authors.yaml`, renderPolicy(authorsPolicy())],
     [`${CHART}/files/policy-limits.yaml`, renderPolicy(limitsPolicy())],
+    [`${CHART}/files/network-flows.yaml`, renderOperatorFlows()],
+    [NETWORK_PAGE, withFlowTable(readFileSync(join(root, NETWORK_PAGE), 'utf8'))],
     [`${CHART}/files/alerts.yaml`, renderRuleFile()],
     [`${CHART}/files/dashboard.json`, renderDashboard()],
     [`${MONITORING}/alerts.yaml`, renderRuleFile()],

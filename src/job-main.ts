@@ -4,6 +4,7 @@
  */
 
 import { writeFileSync } from 'node:fs';
+import { thenEndJob } from './chart/end-job.ts';
 import { runChartDefrag } from './chart/run-defrag.ts';
 import { runPrepare } from './chart/run-prepare.ts';
 import { runSetup } from './chart/run-setup.ts';
@@ -34,10 +35,10 @@ const TASKS = {
   check: runStoreCheck,
   drill: runRestoreTest,
   defrag: runDefrag,
-  'chart-prepare': runPrepare,
-  'chart-setup': runSetup,
-  'chart-backup': runChartBackup,
-  'chart-defrag': runChartDefrag,
+  'chart-prepare': thenEndJob(runPrepare, { canPatchPod: true }),
+  'chart-setup': thenEndJob(runSetup, { canPatchPod: true }),
+  'chart-backup': thenEndJob(runChartBackup, { canPatchPod: false }),
+  'chart-defrag': thenEndJob(runChartDefrag, { canPatchPod: false }),
 };
 
 const stop = new AbortController();

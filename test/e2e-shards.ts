@@ -153,6 +153,11 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     ['exclusive/loads'],
     PLAIN,
   ),
+  e2eShard('e2e-platform', 'blocked traffic, cached DNS, evictions, and shared or dead nodes', [
+    'platform',
+    'cached-dns',
+    'exclusive/dead-node',
+  ]),
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',
@@ -172,7 +177,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   e2eShard(
     'e2e-plain',
     "the files of the gate's main e2e tests, without TLS",
-    ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering'],
+    ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering', 'chart-release'],
     PLAIN,
   ),
   e2eShard('on-call', 'each alert fires in Prometheus, and its remedy works', ['on-call/incidents'], PLAIN),

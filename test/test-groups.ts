@@ -73,6 +73,11 @@ function smokeTest(minor: string): Step {
   };
 }
 
+/** Tests the installation and the generated objects on the API server of another Kubernetes version. */
+function onApiServer(version: string): Step {
+  return { suite: 'integration', files: ['install', 'operator-platform'], env: { KUBE_VERSION: version } };
+}
+
 /** `make test`, `make test-extended` and `make test-kubernetes` each run one of these groups. */
 export const GATE: readonly TestGroup[] = [
   {
@@ -121,12 +126,22 @@ export const GATE: readonly TestGroup[] = [
   {
     name: 'kubernetes',
     description: 'gate: integration tests, and the main e2e tests with TLS and authentication',
-    budgetMinutes: 25,
+    budgetMinutes: 30,
     steps: [
       { suite: 'integration', except: ['release'] },
+      ...['v1.22.4', 'v1.25.3', 'v1.29.4'].map(onApiServer),
       {
         suite: 'e2e',
-        files: ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering'],
+        files: [
+          'creating',
+          'scaling',
+          'rolling',
+          'volumes',
+          'backups',
+          'recovering',
+          'chart-release',
+          'exclusive/migrating',
+        ],
         titles: [
           'a cluster of 3 that is applied becomes available',
           'kubectl scale etcdcluster grows and shrinks a cluster',
@@ -135,6 +150,8 @@ export const GATE: readonly TestGroup[] = [
           'a backup that is applied is stored',
           'a cluster gets back what it had',
           'kubectl etcd recover restores the quorum',
+          'a release of the chart installs, restores and recovers',
+          'a StatefulSet with one member migrates',
         ],
         env: AUTH,
       },
@@ -212,6 +229,14 @@ export const SHARDS: readonly TestGroup[] = [
     suite: 'simulation',
     files: ['chart/releases', 'chart/planted-bugs'],
     env: { SIM_CHART_FACTOR: '4' },
+  }),
+  shard(
+    'kubernetes-newest',
+    'the installation and the generated objects on the newest API server, which Go builds',
+    onApiServer('v1.37.3'),
+  ),
+  shard('kubernetes-1.29', 'the shard e2e-plain on its own cluster of Kubernetes 1.29; needs root', {
+    command: ['env', 'KUBE_VERSION=v1.29.4', '.ci/with-kubernetes', 'make', 'test-shard', 'NAME=e2e-plain'],
   }),
   ...E2E_SHARDS,
   shard('rbac', 'every RBAC permission was used by an e2e test; run it after all e2e groups', {

@@ -34,6 +34,7 @@ jobs:
         with:
           fetch-depth: 0 # The upgrade test builds an earlier commit.
       - uses: ./.github/actions/setup
+      - uses: mamba-org/setup-micromamba@v2
       - run: make with-kind TARGET=test-kubernetes
       - if: failure()
         uses: actions/upload-artifact@v4

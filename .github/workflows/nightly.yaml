@@ -1,6 +1,6 @@
 # Runs the shards of test/test-groups.ts. The shards on-call, on-call-operator and rbac are not listed: they need a
 # route from the host to the Pods and an audit log, which this kind cluster does not provide. The shard e2e-bitnami
-# needs third-party sources, and e2e-site-loss needs a second cluster.
+# needs third-party sources, and e2e-platform, e2e-site-loss and kubernetes-1.29 need the cluster of scripts/kube.
 name: Nightly
 
 on:
@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [scenarios, disks, etcd-3.5, etcd-3.7, slow, random, restore-simulation, migration-simulation, chart-simulation]
+        shard: [scenarios, disks, etcd-3.5, etcd-3.7, slow, random, restore-simulation, migration-simulation, chart-simulation, kubernetes-newest]
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup

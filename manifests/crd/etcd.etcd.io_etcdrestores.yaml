@@ -1088,9 +1088,10 @@ spec:
                               message: "each permission in security.auth.roles must have a non-empty key unless prefix is true: set key, or
                                 set prefix to true to match all keys"
                         networkPolicy:
-                          description: Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members,
-                            the operator and the cluster's restore Jobs can reach the agent API. The client
-                            and metrics ports stay open.
+                          description: Creates NetworkPolicies that allow the connections of the members and of the cluster's Jobs, also
+                            in a namespace that denies traffic by default. Only members can reach the peer
+                            port. Only members, the operator and the restore Jobs can reach the agent API. The
+                            client and metrics ports stay open, and Jobs can connect to any destination.
                           type: boolean
                           default: false
                       x-kubernetes-validations:
@@ -1403,6 +1404,27 @@ spec:
                           message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
                             as 10000 for the mode revision, and a duration such as 30m or a number of hours
                             such as 1 for the mode periodic"
+                    commonMetadata:
+                      description: Labels and annotations for every object that is generated for this cluster, including its Pods
+                        and the objects of its backups and restores. A change replaces the member Pods. An
+                        entry that you remove stays on existing PVCs and Secrets, and on the formation
+                        ConfigMap.
+                      type: object
+                      properties:
+                        labels:
+                          description: Labels to add, in addition to those that the operator sets.
+                          type: object
+                          additionalProperties:
+                            description: The value of a label.
+                            type: string
+                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                            maxLength: 63
+                          maxProperties: 64
+                        annotations:
+                          description: Annotations to add.
+                          type: object
+                          additionalProperties:
+                            type: string
                     podTemplate:
                       description: Settings for the member Pods, in addition to those that the operator sets.
                       type: object
@@ -1786,8 +1808,10 @@ spec:
                                     +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                                   message: "maintenance.defrag.schedule specifies a day that does not exist in its month, so it would never run:
                                     choose another day, or set suspend to true to pause a backup schedule"
-                                - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                                    timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                                - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                                    !self.matches('=Local( |$)') &&
+                                    timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1])
+                                    >= 0)"
                                   message: "CRON_TZ in maintenance.defrag.schedule must be an IANA time zone with exact capitalization, such as
                                     Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
                                     abbreviation such as CEST: correct the time zone"
@@ -1955,9 +1979,14 @@ spec:
                       message: "image and repository must not both be set, because image already includes the repository: remove one
                         of them"
                     - rule: "!has(self.image) || !self.image.matches(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$') ||
-                        self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[\
-                        0-9]+') == (has(self.version) ? self.version :
-                        '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
+                        (has(self.version) ? self.image.indexOf(self.version.find('3\\\\.[0-9]+\\\\.[0-9]+'),
+                        self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+'))) +
+                        self.version.find('3\\\\.[0-9]+\\\\.[0-9]+').size() ==
+                        self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+')) +
+                        self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+').size() : self.image.indexOf('3.6.16',
+                        self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+'))) + '3.6.16'.size()
+                        == self.image.indexOf(self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+')) +
+                        self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+').size())"
                       message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
                         agents use the version field to configure etcd: correct version or image"
                     - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
@@ -2140,8 +2169,9 @@ spec:
                         +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                       message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
                         day, or set suspend to true to pause a backup schedule"
-                    - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                        timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                    - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                        !self.matches('=Local( |$)') &&
+                        timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >= 0)"
                       message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
                         Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
                         correct the time zone"

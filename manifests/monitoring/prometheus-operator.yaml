@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:e671d3ce55eff2e67fcfd1f7d501840dc9bd89c3aabce1d31cc6ca364456a9f4
+# Sources: sha256:1528e3ddb24464c1d63066509e17e915ae8b5e26c8cdac7a9de5ee5d97950e82
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

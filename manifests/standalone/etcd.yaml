@@ -161,7 +161,6 @@ metadata:
     app.kubernetes.io/version: 3.6.16
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: etcd
@@ -356,6 +355,8 @@ spec:
               value: $(QUORATE_MEMORY_MIB)000000
             - name: GOTRACEBACK
               value: none
+            - name: NO_PROXY
+              value: "*"
           ports:
             - name: client
               containerPort: 2379

@@ -98,6 +98,8 @@ export function limitsPolicy(): PolicySpec {
 export function authorsPolicy(): PolicySpec {
   const clusters = "authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace)";
   const mayPatch = `${clusters}.name(object.spec.clusterName).check('patch').allowed()`;
+  const mayReport =
+    "authorizer.group('etcd.etcd.io').resource('etcdbackups').subresource('status').namespace(request.namespace).check('patch').allowed()";
   const mayCreate = (resource: string): string =>
     `authorizer.group('').resource('${resource}').namespace(request.namespace).check('create').allowed()`;
   const forbidden = (expression: string, message: string): Validation => ({
@@ -118,10 +120,11 @@ export function authorsPolicy(): PolicySpec {
         expression: "has(object.spec.restoreType) && object.spec.restoreType == 'Replace'",
       },
       // A schedule's Job records each run as an EtcdBackup. The operator does not start a backup for such a record.
-      { name: 'isRun', expression: celIsRun('object') },
+      // Only the Jobs may write a status, so that permission identifies them.
+      { name: 'isRun', expression: `oldObject == null && ${celIsRun('object')} && ${mayReport}` },
       {
         name: 'isUnchanged',
-        expression: `oldObject != null && object.spec == oldObject.spec && !(${celIsRun('oldObject')})`,
+        expression: `oldObject != null && object.spec == oldObject.spec && (!(${celIsRun('oldObject')}) || (${celIsRun('object')}))`,
       },
     ],
     validations: [

@@ -13,6 +13,9 @@ export const INSTALL_FILE = 'manifests/install.yaml';
 export const ADMISSION_FILE = 'manifests/admission.yaml';
 /** A separate file, because these kinds exist only if the Prometheus Operator is installed. */
 export const MONITORING_FILE = `${MONITORING}/prometheus-operator.yaml`;
+/** A separate file, because the policy would block an API server on an unusual port. */
+export const NETWORK_POLICY_FILE = 'manifests/network-policy.yaml';
+
 const RELEASE = 'quorate';
 export const RELEASE_NAMESPACE = 'quorate-system';
 
@@ -42,7 +45,15 @@ export async function renderInstall(root: string, helm: string): Promise<Readonl
     (name) => `metrics.${name}.enabled=true,metrics.${name}.labels.release=kube-prometheus-stack`,
   );
   const monitored = await renderTemplates(root, helm, ['--set', monitors.join(',')]);
+  const policy = await renderTemplates(root, helm, [
+    '--set=networkPolicy.enabled=true',
+    '--show-only=templates/network-policy.yaml',
+  ]);
   return new Map([
+    [
+      NETWORK_POLICY_FILE,
+      joinDocuments(buildHeader(root, NETWORK_POLICY_INTRO, NETWORK_POLICY_FILE), policy),
+    ],
     [INSTALL_FILE, joinDocuments(buildHeader(root, INSTALL_INTRO, INSTALL_FILE), install)],
     [
       ADMISSION_FILE,
@@ -104,6 +115,8 @@ export function hashChartSources(root: string): string {
 
 const INSTALL_INTRO = `# The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.`;
 const ADMISSION_INTRO = `# Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.`;
+const NETWORK_POLICY_INTRO =
+  '# Allows the connections of the operator if its namespace denies traffic by default.';
 const MONITORING_INTRO = `# Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the \`release\` label. Set the label to the name of the stack's Helm release.`;
 

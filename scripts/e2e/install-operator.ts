@@ -1,11 +1,13 @@
 /** Installs the CRDs and, in `in-cluster` mode, the operator. Also removes the operator after the run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NETWORK_POLICY_FILE } from '../chart/render-install.ts';
 import { LIST_ADMISSION_RESOURCES, supportsAdmissionPolicies } from '../cluster/admission-policies.ts';
 import { mustRun, runCommand } from '../run-command.ts';
 import type { E2eSettings } from './e2e-settings.ts';
 import { type DeploymentRef, withImage } from './operator-manifest.ts';
 import { findRunningOperators } from './running-operators.ts';
+import { STRICT_LABEL, strictObjects } from './strict-namespace.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 export const MANIFEST = join(root, 'manifests', 'install.yaml');
@@ -41,6 +43,7 @@ export function installOperator(settings: E2eSettings, image: string): Installed
     );
   }
   const { manifest, deployment } = withImage(readFileSync(MANIFEST, 'utf8'), image);
+  makeStrict(kubectl, deployment.namespace);
   apply(kubectl, manifest);
   const hasPolicies = supportsAdmissionPolicies(mustRun([kubectl, ...LIST_ADMISSION_RESOURCES]));
   if (hasPolicies) {
@@ -63,6 +66,21 @@ export function installOperator(settings: E2eSettings, image: string): Installed
       });
     },
   };
+}
+
+/** The operator's namespace is as strict as those of the tests. Deleting the namespace removes these objects. */
+function makeStrict(kubectl: string, name: string): void {
+  const namespace = {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name, labels: { [STRICT_LABEL]: 'true' } },
+  };
+  const input = JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'List',
+    items: [namespace, ...strictObjects(name)],
+  });
+  mustRun([kubectl, 'apply', '-f', '-', '-f', join(root, NETWORK_POLICY_FILE)], { input });
 }
 
 function apply(kubectl: string, input: string): void {

@@ -2,7 +2,7 @@
 
 import type { JobSpec } from '../../src/adapters/kube/kubernetes-models.ts';
 import { REPOSITORY_DEFAULT } from '../../src/api/validation/image-rules.ts';
-import { chartNamesOf, tlsModeOf } from '../../src/chart/config.ts';
+import { chartNamesOf, POD_NAME_VARIABLE, tlsModeOf } from '../../src/chart/config.ts';
 import { storeSecretsOf } from '../../src/chart/take-backup.ts';
 import { chartLeavesOf } from '../../src/chart/write-certificates.ts';
 import { EXTRA_ARGS } from '../../src/model/etcd-extra-args.ts';
@@ -23,6 +23,9 @@ import type { ChartSecurity } from '../../src/resources/chart-annotation.ts';
 import { claimTemplateOf } from '../../src/resources/claim-template.ts';
 import { BACKUP_RESOURCES, RESTORE_RESOURCES } from '../../src/resources/container-resources.ts';
 import { etcdProbesOf, OLDER_PROBE_PATCHES } from '../../src/resources/etcd-probes.ts';
+import { CLUSTER_LABEL, MANAGED_BY } from '../../src/resources/labels.ts';
+import { EXTERNAL_PEERS, egressRules, ingressRules } from '../../src/resources/network-flows.ts';
+import { jobPolicy, podsWith } from '../../src/resources/network-policy.ts';
 import { claimNameOf, everyPodNameOf } from '../../src/resources/object-names.ts';
 import type { MemberPodTemplate } from '../../src/resources/pod-template.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
@@ -69,6 +72,7 @@ export function chartParts(): object {
     claim: claimTemplateOf(plain),
     peerPorts: peerService(resolvedFor('tls-generated')).spec.ports,
     jobs: jobsOf(plain),
+    network: networkRules(),
     tlsVolumes: tlsVolumes(NAME, tlsModeOf('tls-generated')),
     jwt: jwtParts(),
     paths: { storeSecrets: SECRETS_PATH, backups: BACKUPS_PATH },
@@ -118,7 +122,7 @@ function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobS
     task: 'backup',
     labels: {},
     serviceAccount: '',
-    environment: [],
+    environment: [{ name: POD_NAME_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }],
     volumes: [API_VOLUME],
     settings,
     defaultResources: BACKUP_RESOURCES,
@@ -130,18 +134,56 @@ function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobS
     ...plain,
     defaultResources: RESTORE_RESOURCES,
     etcdImage: image,
-    environment: [{ name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }],
+    environment: [
+      ...plain.environment,
+      { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
+    ],
     ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
     volumes: [API_VOLUME, workVolume({ volumeSize: '', storageClassName: undefined })],
   };
-  // The container has the same name for every task.
-  const renamed = (pod: JobPod): JobSpec =>
-    JSON.parse(JSON.stringify(jobSpecOf(pod)).replaceAll('"backup"', '"job"'));
   return {
-    plain: renamed(plain),
-    restore: renamed(restore),
+    plain: unattended(plain),
+    restore: unattended(restore),
     // With Helm's default timeout, the hook of a failed upgrade cannot start later.
-    prepare: { ...renamed(plain), activeDeadlineSeconds: 300 },
+    prepare: { ...selfEnding(plain), activeDeadlineSeconds: 300 },
+  };
+}
+
+/** The fields that `endJob` changes are left to their defaults, so that no GitOps tool sees a difference. */
+function selfEnding(pod: JobPod): JobSpec {
+  const spec: JobSpec = { ...jobSpecOf(pod), completionMode: 'Indexed', backoffLimit: undefined };
+  // The container has the same name for every task.
+  return JSON.parse(JSON.stringify(spec).replaceAll('"backup"', '"job"'));
+}
+
+/** With a grace period or a failure policy, a Job waits indefinitely for a Pod on a dead node to terminate. */
+function unattended(pod: JobPod): JobSpec {
+  const { podFailurePolicy: _, ...spec } = selfEnding({
+    ...pod,
+    templates: [{ spec: { terminationGracePeriodSeconds: 0 } }],
+  });
+  return spec;
+}
+
+function networkRules(): object {
+  const members = [podsWith({ [CLUSTER_LABEL]: NAME })];
+  const jobs = [podsWith({ 'etcd.etcd.io/chart-job': NAME })];
+  // The members and the Jobs of an EtcdCluster in the same namespace can take the release over.
+  const successors = [podsWith({ 'app.kubernetes.io/managed-by': MANAGED_BY })];
+  const { monitoring, dns, api } = EXTERNAL_PEERS;
+  // The Pods of a release can use all ports of each other, including those of the user's sidecars.
+  const own = [...members, ...jobs];
+  return {
+    clients: ingressRules(['members'], { clients: 'anywhere' })[0],
+    ingress: [
+      { from: own },
+      ...ingressRules(['members'], { jobs: successors, source: successors, monitoring }),
+    ],
+    egress: [{ to: own }, ...egressRules('members', { source: successors, dns, api })],
+    jobs: jobPolicy({ name: NAME, labels: {} }, jobs[0]?.podSelector?.matchLabels ?? {}, ['restore'], {
+      ...EXTERNAL_PEERS,
+      members,
+    }).spec,
   };
 }
 
@@ -168,8 +210,12 @@ function chartRules(): object {
   });
   const pods = everyPodNameOf(NAME);
   const { caSecret, serverSecret, peerSecret, agentSecret, clientSecret, connectionSecret } = NAMES;
+  // A Job ends itself. Kubernetes generates the names of Jobs and of their Pods.
+  const ending = [rule('jobs', [], 'patch'), rule('pods', [], 'get')];
   // RBAC cannot restrict `create` by name.
   const common = [
+    ...ending,
+    rule('pods', [], 'patch'),
     rule(
       'persistentvolumeclaims',
       pods.map((_, ordinal) => claimNameOf(NAME, ordinal)),
@@ -201,10 +247,10 @@ function chartRules(): object {
       ...common,
       rule('jobs', [], 'list', 'delete'),
       rule('statefulsets', [NAME], 'get', 'update', 'delete'),
-      rule('pods', pods, 'get', 'patch'),
     ],
-    setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
-    backup: [rule('configmaps', [NAMES.formation], 'get')],
+    setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'delete')],
+    backup: [...ending, rule('configmaps', [NAMES.formation], 'get')],
+    defrag: ending,
   };
 }
 

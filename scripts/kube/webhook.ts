@@ -30,7 +30,9 @@ function responseTo({ request: { uid, object } }: Review): string {
 
 createTlsServer({ cert: readFileSync(certificate), key: readFileSync(key) }, (request, response) => {
   json(request)
-    .then((review) => response.setHeader('content-type', 'application/json').end(responseTo(review as Review)))
+    .then((review) =>
+      response.setHeader('content-type', 'application/json').end(responseTo(review as Review)),
+    )
     .catch((error: unknown) => response.writeHead(500).end(String(error)));
 }).listen(WEBHOOK_PORT, address);
 

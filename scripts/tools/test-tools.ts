@@ -49,7 +49,7 @@ const TOOLS: readonly TestTool[] = [
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
   goTool(
     HELM,
-    'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts,e2e/damaged-data.test.ts}',
+    'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts,e2e/{cached-dns,chart-release,damaged-data,exclusive/dead-node}.test.ts}',
   ),
   goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
   ...[FLUX_HELM_CONTROLLER, FLUX_SOURCE_CONTROLLER].map((tool) => ({

@@ -81,7 +81,7 @@ type ControlLoopDeps = {
   readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
   readonly onGateAnswered: () => void;
   readonly onDataQuarantined: () => void;
-  /** True while the preStop hook runs. During that time the loop only observes, and lets etcd restart. */
+  /** True while the preStop hook of a terminating Pod runs. The loop then only observes, and lets etcd restart. */
   readonly isLeaving: () => boolean;
 };
 

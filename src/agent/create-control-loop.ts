@@ -3,11 +3,13 @@
 import type { EtcdGate } from '../adapters/etcd/startup-gate-interface.ts';
 import type { Decision } from '../model/agent-decision.ts';
 import type { MemberView, Self } from '../model/agent-observed-state.ts';
+import { isOwnPodStaying } from '../model/agent-observed-state.ts';
 import { QUOTA_BYTES_DEFAULT } from '../model/disk-space-budget.ts';
 import { clientUrlOf } from '../model/member-names-and-urls.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Log } from '../runtime/logger.ts';
 import { applyDecision } from './act/apply-decision.ts';
+import { BackgroundDownload } from './act/background-download.ts';
 import { createMembershipCalls } from './act/membership-calls.ts';
 import { type AgentMetrics, ChangeTimer } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
@@ -17,7 +19,10 @@ import { RULES, type Rules } from './decide/decision-functions.ts';
 import { migrationOf } from './decide/migration/join-source.ts';
 import { canAcceptClients } from './http/readiness.ts';
 import { createRemovalRecorder, waitForEtcdExit } from './leave/finish-removal.ts';
+import type { LeaveDeps } from './leave/run-prestop-hook.ts';
 import { runPreStopHook } from './leave/run-prestop-hook.ts';
+import type { PeerLinksDeps } from './leave/wait-for-peer-links.ts';
+import { waitForPeerLinks } from './leave/wait-for-peer-links.ts';
 import { Observer } from './observe/collect-observations.ts';
 import { HashComparison } from './observe/hash-comparison.ts';
 import { LocalEtcdProbe } from './observe/local-etcd-probe.ts';
@@ -93,7 +98,7 @@ export function createLoop(
   rules: Rules = RULES,
 ): Loop {
   const { names, ordinal, agentPort, podAddresses, tls } = config;
-  const { clock, logger, metrics, gate, waker, volume, onDecision } = ports;
+  const { clock, logger, metrics, gate, waker, onDecision } = ports;
   const clientUrl = clientUrlOf(names, ordinal);
   const etcd = new LocalEtcdProbe({ ...ports, clientUrl });
   const hashes = new HashComparison({ ...ports, onEnd: () => waker.wake() });
@@ -119,39 +124,75 @@ export function createLoop(
   };
   const observer = new Observer(parts);
 
-  const recordRemoval = createRemovalRecorder(volume, () => observer.invalidate(), signal);
-  const lastMigration = () => migrationOf({ record: observer.lastRecord });
-  const graceMs = config.graceSeconds * 1_000;
-  const hook = singleFlight(async () => {
-    const calledAtMs = clock.nowMs();
-    const verdict = await runPreStopHook({ ...parts, recordRemoval, lastMigration, graceMs }, signal);
-    if (verdict.kind === 'leave') {
-      metrics.recordChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
-    }
-    return waitForEtcdExit(parts, verdict, signal);
-  });
+  const hook = createHook({ ...parts, observer }, signal);
+  const recheck = (): void => observer.requestRecheck();
+  const onVolumeChanged = (): void => {
+    observer.invalidate();
+    waker.wake();
+  };
+  const download = new BackgroundDownload({ ...ports, recheck, onVolumeChanged });
+  const effects = { ...parts, fetchRestored: download.fetchRestored };
 
   const timer = new ChangeTimer();
   const cycle = new ControlLoop({
     ...parts,
     observer,
-    applyDecision: (view, decision, iterationSignal) => applyDecision(parts, view, decision, iterationSignal),
+    applyDecision: (view, decision, iterationSignal) =>
+      applyDecision(effects, view, decision, iterationSignal),
     onDecision: (view, decision, sinceMs) => {
       gate.expectSoon(view.etcd.kind !== 'running');
       const timed = timer.recordDecision(decision, view.nowMs);
       if (timed !== undefined) {
         metrics.recordChange(timed);
       }
-      onDecision(view, decision, sinceMs);
+      download.onView(view, signal);
+      onDecision(download.error ? { ...view, downloadError: download.error } : view, decision, sinceMs);
     },
     onGateAnswered: () => etcd.recordGateAnswered(),
     onDataQuarantined: () => etcd.resetFailedStarts(),
-    isLeaving: hook.isRunning,
+    isLeaving: hook.isStopping,
   });
 
   const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>
     canAcceptClients(await ports.maintenance.status(clientUrl, requestSignal), cycle.isDefragDue);
-  return { run: () => cycle.run(signal), hook, hasStarted, recheck: () => observer.requestRecheck() };
+  return { run: () => cycle.run(signal), hook, hasStarted, recheck };
+}
+
+type HookDeps = LoopDeps &
+  PeerLinksDeps &
+  Omit<LeaveDeps, 'recordRemoval' | 'graceMs'> & {
+    readonly config: AgentConfig;
+    readonly observer: Observer;
+  };
+
+/** Any client can call the hook, so `isStopping` is true only if the hook finds that this Pod may really stop. */
+function createHook(
+  deps: HookDeps,
+  signal: AbortSignal,
+): Loop['hook'] & { readonly isStopping: () => boolean } {
+  const { config, clock, metrics, volume, observer } = deps;
+  let isStopping = false;
+  const leaveDeps: LeaveDeps = {
+    ...deps,
+    graceMs: config.graceSeconds * 1_000,
+    recordRemoval: createRemovalRecorder(volume, () => observer.invalidate(), signal),
+    lastMigration: () => migrationOf({ record: observer.lastRecord }),
+    waitForPeers: (view, scope) => waitForPeerLinks(deps, view, scope),
+    onIntent: (intent) => {
+      isStopping ||= !intent.known || !isOwnPodStaying(intent.value, deps.self);
+    },
+  };
+
+  const hook = singleFlight(async () => {
+    isStopping = false;
+    const calledAtMs = clock.nowMs();
+    const verdict = await runPreStopHook(leaveDeps, signal);
+    if (verdict.kind === 'leave') {
+      metrics.recordChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
+    }
+    return waitForEtcdExit(deps, verdict, signal);
+  });
+  return { ...hook, isStopping: () => isStopping && hook.isRunning() };
 }
 
 /** Concurrent calls to `run` share one result. */

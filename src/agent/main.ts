@@ -20,6 +20,7 @@ import { canReach, checkMemberReadiness } from './http/readiness.ts';
 import { RecoveryDataEndpoints } from './http/recovery-data-endpoints.ts';
 import { StatusPublisher } from './http/status-long-poll-publisher.ts';
 import type { StatusServerDeps } from './http/status-server.ts';
+import { PeerDiagnosis } from './observe/peer-diagnosis.ts';
 import { WriteProbe } from './observe/performance-monitor.ts';
 import { findPortInUse } from './observe/port-in-use.ts';
 import type { PasswordLoopDeps } from './password/run-password-sync.ts';
@@ -50,6 +51,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     clientUrl: clientUrlOf(names, ordinal),
     onWritten: (durationMs) => metrics.recordRequest('write', durationMs),
   });
+  const diagnosis = new PeerDiagnosis({ ...ports, self: config, clock });
   const heldData = new RecoveryDataEndpoints();
   const updateBitnamiFiles = createBitnamiFilesUpdater(config.volume, logger);
   const loop = createLoop(
@@ -64,7 +66,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
       gate,
       takenPort: () => findPortInUse(listenAddress, etcdPorts),
       onDecision: (view, decision, sinceMs) => {
-        board.publish(view, decision, sinceMs);
+        board.publish(view, diagnosis.explain(decision, board, signal), sinceMs);
         const place = dataPathForRecovery(view, decision);
         heldData.offer(place && join(config.volume, place));
         void writes.onDecision(view, decision, signal);
@@ -148,7 +150,7 @@ type ListenerDeps = Pick<
   StatusServerDeps,
   'board' | 'registry' | 'logger' | 'signal' | 'leave' | 'hasStarted' | 'recheck' | 'heldData'
 > &
-  Pick<AgentAdapters, 'members' | 'peers' | 'addresses'> & {
+  Pick<AgentAdapters, 'members' | 'peers' | 'addresses' | 'etcdPace'> & {
     readonly config: AgentConfig;
     readonly certificates: MemberCertificates;
     readonly passwords: PasswordSync;

@@ -63,6 +63,7 @@ export const CONDITION_REASONS = [
   'TooManyVolumesEmpty',
   'KnownBugs',
   'HistoryGrowing',
+  'SharedFailureDomain',
   'BackupsOnTime',
   'BackupAwaited',
   'BackupLate',

@@ -3,6 +3,7 @@ import { survivorSummaryText } from '../model/surviving-member.ts';
 import type { QuorumLossStatus } from './types/cluster-status.ts';
 
 export function describeQuorumLoss({
+  cause,
   lostMembers = [],
   survivors = [],
 }: QuorumLossStatus): readonly string[] {
@@ -10,7 +11,9 @@ export function describeQuorumLoss({
     ({ name, message, node }) => `${name} (${message}${node === undefined ? '' : `, on ${node}`})`,
   );
   return [
-    ...(lost.length === 0 ? [] : [`Lost members: ${lost.join(', ')}.`]),
+    ...(lost.length === 0
+      ? []
+      : [`${cause === 'MembersUnreachable' ? 'Unavailable' : 'Lost'} members: ${lost.join(', ')}.`]),
     ...(survivors.length === 0
       ? []
       : [`Surviving members: ${survivors.map(survivorSummaryText).join(', ')}.`]),

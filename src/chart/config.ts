@@ -7,12 +7,14 @@ import type { ChartSecurity } from '../resources/chart-annotation.ts';
 import { chartAnnotationSchema } from '../resources/chart-annotation.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../resources/claim-template.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
+import { commonMetadataSchema, withCommonMetadata } from '../resources/object-metadata.ts';
 import type { ObjectNames } from '../resources/object-names.ts';
 import { memberHostOf, objectNamesOf } from '../resources/object-names.ts';
 import type { TlsMode } from '../resources/tls-mode.ts';
 import { PLAIN } from '../resources/tls-mode.ts';
 
 export const CHART_CONFIG_VARIABLE = 'QUORATE_CHART';
+export const POD_NAME_VARIABLE = 'QUORATE_POD_NAME';
 
 const text = v.string();
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));
@@ -46,6 +48,7 @@ const configSchema = v.object({
   /** Set if the values select simple tokens, or set the etcd flag `auth-token`. */
   declinesJwt: v.exactOptional(v.boolean()),
   extraSANs: v.array(text),
+  commonMetadata: v.exactOptional(commonMetadataSchema),
   skipsHealthChecks: v.boolean(),
   backup: v.nullable(backupSchema),
 });
@@ -95,7 +98,13 @@ export function memberHostIn({ name, namespace, clusterDomain }: ChartConfig, po
 }
 
 /** Returns the metadata of an object that a Job creates. Like the PVCs, such an object outlives the release. */
-export function keptMetadataOf({ name: cluster, namespace }: ChartConfig, name: string): AppliedMetadata {
+export function keptMetadataOf(
+  { name: cluster, namespace, commonMetadata }: ChartConfig,
+  name: string,
+): AppliedMetadata {
   const annotations = { 'helm.sh/resource-policy': 'keep', ...ARGO_CD_NO_PRUNE_ANNOTATIONS };
-  return { name, namespace, labels: { [CLUSTER_LABEL]: cluster }, annotations };
+  return withCommonMetadata(
+    { name, namespace, labels: { [CLUSTER_LABEL]: cluster }, annotations },
+    commonMetadata,
+  );
 }

@@ -9,6 +9,7 @@ import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../model/r
 import { type ChartAnnotation, readChartAnnotation } from '../resources/chart-annotation.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { withCommonMetadata } from '../resources/object-metadata.ts';
 import { claimNameOf, DATA_VOLUME, everyPodNameOf } from '../resources/object-names.ts';
 import { PORTS } from '../resources/ports.ts';
 import type { AgentReport, ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
@@ -115,7 +116,18 @@ export async function writeRecordData(
   const outcome =
     liveRecord === undefined
       ? await api.create(CONFIG_MAP, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data }, signal)
-      : await api.update(CONFIG_MAP, { ...liveRecord, data }, signal);
+      : await api.update(
+          CONFIG_MAP,
+          {
+            ...liveRecord,
+            metadata: {
+              ...liveRecord.metadata,
+              ...withCommonMetadata(config.commonMetadata ?? {}, liveRecord.metadata),
+            },
+            data,
+          },
+          signal,
+        );
   return valueOrRetry('the formation ConfigMap', outcome) !== undefined;
 }
 

@@ -14,6 +14,7 @@ import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts
 import type { ConfigMapData } from '../model/formation-config-map.ts';
 import { acceptOrRejectRequest } from '../model/restore/accept-or-reject-request.ts';
 import { applyStateChange, readStoredState } from '../model/restore/config-map-state.ts';
+import { memberToNotify } from '../model/restore/deliver-restored-data.ts';
 import { howToStop, membersToStop } from '../model/restore/members-to-stop.ts';
 import { planRestores } from '../model/restore/restore-state-machine.ts';
 import type { JobFacts, RestoreFacts } from '../model/restore/state-machine-types.ts';
@@ -86,6 +87,11 @@ export class RestoreDriver {
 
     const { config } = this.#context;
     await this.#stopMembers(observed, facts, signal);
+    const recipient = observed.pods.find(({ uid }) => uid === memberToNotify(facts)?.uid);
+    if (recipient !== undefined) {
+      await new AgentReports(this.#context).recheck(recipient, signal);
+    }
+
     const { restores, formation } = facts.stored;
     if (action.kind === 'start-job' && config.restore !== null && restores?.active !== undefined) {
       this.#effects.server.start(config.restore, restores.active, formation.maxLearners, observed);

@@ -76,6 +76,7 @@ function memberFactsOf(observed: ObservedCluster, pod: ObservedPod): MemberFacts
       status === undefined
         ? pod.revision === observed.statefulSet?.updateRevision
         : status.canRestore === true,
+    ...(status?.download && { received: status.download }),
     spareBytes: room === undefined || fresh === undefined ? undefined : room.leftBytes - room.neededBytes,
   };
 }

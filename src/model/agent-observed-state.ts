@@ -217,6 +217,8 @@ export type MemberView = {
    */
   readonly voterStatuses: ReadonlyMap<EtcdId, VoterStatus>;
   readonly history: DecisionHistory;
+  /** Why the download that a restore has requested fails. */
+  readonly downloadError?: string;
 };
 
 /** Returns whether the local etcd is the leader. */

@@ -135,6 +135,10 @@ const agentStatusSchema = v.object({
   isUncompacted: v.exactOptional(v.boolean()),
   /** Whether this agent supports restores. Absent in agents that do not. */
   canRestore: v.exactOptional(v.boolean()),
+  /** The restored data that is on the volume before its cutover, or why its download fails. Absent in older agents. */
+  download: v.exactOptional(
+    v.object({ listSha256: v.exactOptional(v.string()), error: v.exactOptional(v.string()) }),
+  ),
   /** Whether this agent can stop etcd without a deletion of the Pod. */
   canStopEtcd: v.exactOptional(v.boolean()),
   /** Whether etcd cannot start on the data, because it is a copy or was adopted for a rebuild. */

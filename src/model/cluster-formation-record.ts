@@ -22,6 +22,7 @@ import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
 import type { MigrationRecord } from './migration/migration-record.ts';
 import type { FenceRecord } from './recovery-fencing-record.ts';
+import type { Delivery } from './restore-delivery-record.ts';
 import type { RollbackRecord } from './restore-rollback-record.ts';
 import type { RestoredDataLocation } from './restored-data-location.ts';
 import { newerFormat, withUnknownFields } from './stored-format-versioning.ts';
@@ -77,6 +78,8 @@ export type VersionedRecord = {
   readonly formWithout?: readonly string[];
   /** The data that the seed of this generation starts with, instead of an empty store. */
   readonly restore?: RestoredDataLocation;
+  /** Present while a member must download the data of a restore that has not replaced anything yet. */
+  readonly delivery?: Delivery;
   /** The earlier generation whose data is valid again after a restore was rolled back. */
   readonly dataReturn?: RollbackRecord;
   /** Present if some adopted volumes must not start. */

@@ -10,6 +10,7 @@ import {
 } from './cluster-formation-record.ts';
 import { MIGRATION_KEY, parseMigrationRecord } from './migration/migration-record.ts';
 import { HOLD_KEY, parseFenceRecord } from './recovery-fencing-record.ts';
+import { DELIVERY_KEY, parseDelivery } from './restore-delivery-record.ts';
 import { parseRollbackRecord, RETURN_KEY } from './restore-rollback-record.ts';
 import { parseRestoredDataLocation, RESTORE_KEY } from './restored-data-location.ts';
 
@@ -28,7 +29,7 @@ type Entries<T> = {
  * None of these entries may be ignored. The seed would start empty instead of from a backup or next to a migration's
  * source, members would quarantine the only valid data, or etcd would write to data that a recovery is reading.
  */
-const ENTRIES: Entries<Omit<FormationData, 'formWithout' | 'applied'>> = {
+const ENTRIES: Entries<Omit<FormationData, 'formWithout' | 'applied' | 'delivery'>> = {
   record: ['record', parseFormationRecord],
   restore: [RESTORE_KEY, parseRestoredDataLocation],
   dataReturn: [RETURN_KEY, parseRollbackRecord],
@@ -63,6 +64,7 @@ export function parseFormationData<More extends object = object>(
   const valid = {
     ...(entries as FormationData & More),
     ...(formWithout.length > 0 && { formWithout }),
+    ...parseDelivery(data[DELIVERY_KEY]),
     ...parseAppliedIndexRecord(data[APPLIED_KEY]),
   };
   const [first] = faults;

@@ -77,6 +77,8 @@ export type Volume =
       readonly receivedBytes?: number;
       /** Set if the directory of a test start exists. */
       readonly hasTestData?: true;
+      /** Set if the volume has downloaded data of a restore. `listSha256` is set if that download is complete. */
+      readonly download?: { readonly listSha256?: string };
       /** Set if the data has authentication enabled, and comes from an unmanaged etcd or from the etcd chart. */
       readonly hasUnmanagedAuth?: true;
       /**

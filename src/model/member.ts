@@ -58,3 +58,6 @@ export function learnersOf<M extends Member>(members: readonly M[]): readonly M[
 export function quorumOf(votersTotal: number): number {
   return Math.floor(votersTotal / 2) + 1;
 }
+
+/** With fewer voters, the cluster cannot accept writes while one of them restarts. */
+export const FAULT_TOLERANT_VOTERS_MIN = 3;

@@ -4,6 +4,7 @@
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
+import { deliverySchema } from './restore-delivery-record.ts';
 import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export const RESTORES_KEY = 'restores';
@@ -68,6 +69,8 @@ const transactionSchema = v.object({
   survivor: v.exactOptional(v.object({ name: v.string(), ordinal: count })),
   /** The first selection that a Job reported. No other data is offered to the seed. */
   selection: v.exactOptional(selectionSchema),
+  /** The download that must finish before the cutover. */
+  delivery: v.exactOptional(deliverySchema),
   /** Set when the data is offered to the seed. */
   cutover: v.exactOptional(
     v.object({

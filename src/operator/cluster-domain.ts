@@ -22,38 +22,45 @@ type ClusterDomainDeps = {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
 };
 
-/**
- * DNS may still be starting, like the operator. Attempts are limited because a Pod may be blocked from DNS entirely.
- */
+/** DNS may still be starting, like the operator. */
 const TRIES_MAX = 20;
 const TRY_AGAIN_MS = 3_000;
 
-/** Returns the domain from `flag`, or the Pod's own domain if the API server's Service resolves only there. */
+/**
+ * Returns the domain from `flag`, or the Pod's own domain if the API server's Service resolves only there. Returns a
+ * message if DNS does not answer, because a guess could rename every member.
+ */
 export async function findClusterDomain(
   flag: string,
   { resolver, resolvConf, onFailure, pause }: ClusterDomainDeps,
   signal: AbortSignal,
-): Promise<ClusterDomain> {
+): Promise<ClusterDomain | string> {
   const name = flag === AUTO ? DEFAULT_DOMAIN : flag;
   const own = domainIn(resolvConf);
   if (own === undefined || own === name) {
     return { name };
   }
+  let failure = '';
+  let answersForOwn = 0;
   for (let tries = 0; tries < TRIES_MAX && !signal.aborted; tries++) {
     const resolve = (domain: string) => resolver.addressesOf(apiServerIn(domain), signal, 'fresh');
     const [configured, inPodDomain] = await Promise.all([resolve(name), resolve(own)]);
-    if (resolvesOnlyInPodDomain(configured, inPodDomain)) {
+    // The cluster's DNS forwards a domain that it does not serve, and the next server may never answer.
+    answersForOwn = inPodDomain.kind === 'found' && configured.kind === 'unknown' ? answersForOwn + 1 : 0;
+    if (resolvesOnlyInPodDomain(configured, inPodDomain) || answersForOwn >= TRIES_MAX / 2) {
       return flag === AUTO ? { name: own } : { name: own, advice: wrongFlagMessage(flag, own) };
     }
-    if (configured.kind !== 'unknown') {
+    if (configured.kind === 'found' && inPodDomain.kind !== 'unknown') {
       return { name };
     }
-    onFailure(
-      `could not determine from DNS whether the cluster domain is ${name} or ${own} (${configured.why})`,
-    );
+
+    const why =
+      [configured, inPodDomain].find((lookup) => lookup.kind === 'unknown')?.why ?? 'neither name exists';
+    failure = `could not determine from DNS whether the cluster domain is ${name} or ${own} (${why})`;
+    onFailure(failure);
     await pause(TRY_AGAIN_MS, signal);
   }
-  return { name };
+  return `${failure}. Allow the operator to reach DNS, or set --cluster-domain=${own} (clusterDomain in the Helm chart values) if the members use that domain`;
 }
 
 /** Returns the DNS name of the API server's Service, which exists in every Kubernetes cluster. */

@@ -34,12 +34,11 @@ import type { ListenAddress } from '../runtime/listen-address.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
 import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../runtime/low-memory-settings.ts';
 import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
+import { OPERATOR_FIELD_MANAGER } from './objects/ownership.ts';
 import { configOf, type OperatorArguments, type OperatorConfig } from './operator-config.ts';
 import { createOperatorMetrics, type OperatorMetrics, withCallMetrics } from './operator-metrics.ts';
 import { type OperateDeps, runControllers } from './run-controllers.ts';
 import { openWebhook } from './webhook/open-webhook.ts';
-
-const FIELD_MANAGER = 'quorate';
 
 /**
  * Runs until `signal` fires. Returns `stuck` if the controllers did not stop after the Lease was lost.
@@ -50,7 +49,7 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
   const state: State = { queue: undefined };
   const metrics = createOperatorMetrics(() => state.queue?.depth() ?? 0);
   const transport = withCallMetrics(await openTransport(config), metrics);
-  const api = createHttpObjectClient({ transport, fieldManager: FIELD_MANAGER });
+  const api = createHttpObjectClient({ transport, fieldManager: OPERATOR_FIELD_MANAGER });
 
   const servers: Pick<Server, 'close' | 'closeAllConnections'>[] = [];
   const shutdown = new AbortController();
@@ -211,6 +210,9 @@ async function detectClusterDomain(
   });
   const onFailure = (why: string): void => logger.warn(why);
   const found = await findClusterDomain(clusterDomain, { resolver, resolvConf, onFailure, pause }, signal);
+  if (typeof found === 'string') {
+    throw new OperatorError('CLUSTER_DOMAIN_UNKNOWN', found);
+  }
   if (found.advice !== undefined) {
     logger.error(found.advice);
   }
@@ -303,7 +305,7 @@ export async function runOperatorCommand(options: OperatorArguments): Promise<nu
 class OperatorError extends Error {
   override readonly name = 'OperatorError';
   /** A stable code that users can search for. */
-  readonly code: 'KUBECONFIG_UNUSABLE' | 'API_SERVER_UNREACHABLE';
+  readonly code: 'KUBECONFIG_UNUSABLE' | 'API_SERVER_UNREACHABLE' | 'CLUSTER_DOMAIN_UNKNOWN';
 
   /** `detail` is a clause that says what failed and what to do. */
   constructor(code: OperatorError['code'], detail: string) {

@@ -39,8 +39,9 @@ import type { SecretsAccess } from './cluster/reconcile/reconcile-certificates.t
 import { UpgradeTurns } from './cluster/reconcile/upgrade-turns.ts';
 import { reconcilePriorityOf } from './cluster/reconcile-priority.ts';
 import { ConnectionReconciler } from './connection/connection-reconciler.ts';
+import { AppliedObjects } from './objects/applied-objects.ts';
 import { CronSpread } from './objects/cron-spread.ts';
-import { AppliedObjects } from './objects/skip-unchanged-applies.ts';
+import { LastingErrors } from './objects/lasting-errors.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
 import type { Issuer } from './tls/certificate-reconcile-types.ts';
@@ -198,7 +199,8 @@ function reconcileDepsOf(
     reader: api,
     writer: api,
     records: api,
-    applied: new AppliedObjects(api),
+    applied: new AppliedObjects({ reader: api, writer: api, events }),
+    errors: new LastingErrors(clock),
     uncachedWrites,
     upgrades: new UpgradeTurns(deps.concurrentUpgrades, onChange),
     defragSpread: new CronSpread(onChange),

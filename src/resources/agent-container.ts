@@ -9,7 +9,7 @@ import {
 } from './container-resources.ts';
 import { fromEtcdLimit } from './etcd-container.ts';
 import { DATA_VOLUME } from './object-names.ts';
-import type { ResourceSettings } from './operator-wide-settings.ts';
+import type { ImageSettings } from './operator-wide-settings.ts';
 import { CONTAINER_SECURITY } from './pod-security.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
 import { tlsEnvironmentOf, tlsMountsOf } from './pod-tls-volumes.ts';
@@ -57,7 +57,7 @@ export function agentOrdinaryContainer(resolved: ResolvedSpec): Container {
 }
 
 /** Builds the init container that creates the pipe, for Kubernetes versions without native sidecars. */
-export function pipeInitContainer(settings: ResourceSettings, configured: ConfiguredResources): Container {
+export function pipeInitContainer(settings: ImageSettings, configured: ConfiguredResources): Container {
   return {
     name: 'gate',
     image: settings.agent.image,

@@ -69,3 +69,6 @@ export function readChartAnnotation(
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), chartAnnotationSchema), json);
   return parsed.success ? parsed.output : undefined;
 }
+
+/** On a failed Job whose Pod, and therefore whose log, was deleted: the error of its task. */
+export const JOB_FAILURE_ANNOTATION = 'etcd.etcd.io/failure';

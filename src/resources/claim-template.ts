@@ -22,7 +22,7 @@ export const ARGO_CD_NO_PRUNE_ANNOTATIONS: Annotations = {
  */
 export function claimTemplateOf({
   names,
-  spec: { storage },
+  spec: { storage, commonMetadata },
 }: ResolvedSpec): AppliedObject<PersistentVolumeClaim> | undefined {
   if (storage?.medium === 'Ephemeral') {
     return undefined;
@@ -37,8 +37,12 @@ export function claimTemplateOf({
     kind: 'PersistentVolumeClaim',
     metadata: {
       name: DATA_VOLUME,
-      labels: { ...metadata?.labels, ...selectorLabelsOf(names.cluster) },
-      annotations: { ...ARGO_CD_NO_PRUNE_ANNOTATIONS, ...metadata?.annotations },
+      labels: { ...commonMetadata?.labels, ...metadata?.labels, ...selectorLabelsOf(names.cluster) },
+      annotations: {
+        ...commonMetadata?.annotations,
+        ...ARGO_CD_NO_PRUNE_ANNOTATIONS,
+        ...metadata?.annotations,
+      },
     },
     spec: {
       accessModes: ['ReadWriteOnce'],

@@ -4,7 +4,7 @@ import { optionsConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { defragCronJob } from './maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from './maintenance/defrag-settings.ts';
-import { networkPolicy } from './network-policy.ts';
+import { networkPolicies } from './network-policy.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { clientService, peerService } from './services.ts';
 import { type StatefulSetOptions, statefulSet } from './stateful-set.ts';
@@ -25,8 +25,8 @@ export function clusterObjects(
     ...(resolved.ownerUid === undefined ? [] : [optionsConfigMap(resolved)]),
     peerService(resolved),
     clientService(resolved),
-    disruptionBudget(resolved),
-    ...(isNetworkPolicyEnabled(resolved) ? [networkPolicy(resolved)] : []),
+    disruptionBudget(resolved, options.replicas),
+    ...(isNetworkPolicyEnabled(resolved) ? networkPolicies(resolved) : []),
     ...(isDefragScheduled(resolved) ? [defragCronJob(resolved)] : []),
     statefulSet(resolved, options),
   ];
@@ -35,7 +35,7 @@ export function clusterObjects(
 /** Returns the optional objects that this cluster does not need. The operator deletes them if it owns them. */
 export function surplusObjects(resolved: ResolvedSpec): readonly AppliedObject[] {
   return [
-    ...(isNetworkPolicyEnabled(resolved) ? [] : [networkPolicy(resolved)]),
+    ...(isNetworkPolicyEnabled(resolved) ? [] : networkPolicies(resolved)),
     ...(isDefragScheduled(resolved) ? [] : [defragCronJob(resolved)]),
   ];
 }

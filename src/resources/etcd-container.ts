@@ -31,7 +31,20 @@ const GO_ENVIRONMENT: readonly EnvVar[] = [
   { name: 'GOMEMLIMIT', value: '$(QUORATE_MEMORY_MIB)000000' },
   // The stack trace of a panic would push the error out of the termination message. etcd logs its own stack traces.
   { name: 'GOTRACEBACK', value: 'none' },
+  // Platforms inject proxy variables, which etcd obeys. A member that gets a 403 from a proxy considers itself removed.
+  { name: 'NO_PROXY', value: '*' },
 ];
+
+/** Extends a user's own `NO_PROXY` in the etcd container, which would otherwise send peer traffic to a proxy. */
+export function withoutPeerProxy(container: Container): Container {
+  const extended = (variable: EnvVar): EnvVar =>
+    variable.name === 'NO_PROXY' && variable.value !== '*' && variable.valueFrom === undefined
+      ? { ...variable, value: `${variable.value ?? ''},*` }
+      : variable;
+  return container.name === ETCD_CONTAINER && Array.isArray(container.env)
+    ? { ...container, env: container.env.map(extended) }
+    : container;
+}
 
 const variableSchema = v.object({
   name: v.string(),

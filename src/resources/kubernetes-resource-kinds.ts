@@ -6,6 +6,7 @@ import type {
   Deployment,
   Job,
   KubeNode,
+  NetworkPolicy,
   PersistentVolume,
   PersistentVolumeClaim,
   Secret,
@@ -46,6 +47,11 @@ export const VOLUME: ResourceType<PersistentVolume> = {
 export const NODE: ResourceType<KubeNode> = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
 export const SECRET: ResourceType<Secret> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets' };
 export const SERVICE: ResourceType<Service> = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
+export const NETWORK_POLICY: ResourceType<NetworkPolicy> = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  plural: 'networkpolicies',
+};
 export const CONFIG_MAP: ResourceType<ConfigMap> = {
   apiVersion: 'v1',
   kind: 'ConfigMap',
@@ -63,7 +69,7 @@ export const APPLIED_KINDS: readonly ResourceType[] = [
   { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', plural: 'roles' },
   { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'RoleBinding', plural: 'rolebindings' },
   { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', plural: 'poddisruptionbudgets' },
-  { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', plural: 'networkpolicies' },
+  NETWORK_POLICY,
   CRON_JOB,
 ];
 

@@ -1,60 +1,74 @@
-import type {
-  NetworkPolicy,
-  NetworkPolicyPeer,
-  NetworkPolicyPort,
-} from '../adapters/kube/kubernetes-models.ts';
-import type { AppliedObject } from './applied-object-types.ts';
+/** Builds the NetworkPolicies of an EtcdCluster from the network flows. */
+
+import type { NetworkPolicy, NetworkPolicyPeer } from '../adapters/kube/kubernetes-models.ts';
+import type { Labels } from '../api/types/kubernetes.ts';
+import type { AppliedMetadata, AppliedObject } from './applied-object-types.ts';
 import { restoreLabelsOf, selectorLabelsOf, TARGET_CLUSTER_LABEL } from './labels.ts';
+import { EXTERNAL_PEERS, egressRules, ingressRules, type Party, type PartyPeers } from './network-flows.ts';
 import { objectMetadata } from './object-metadata.ts';
-import { PORTS } from './ports.ts';
+import { NAMESPACE_NAME_LABEL } from './read/evaluate-network-policies.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
-/**
- * Builds the NetworkPolicy. The peer port is open to members. The agent ports are open to members, the operator and the
- * restore Job that recovers the cluster. The client and metrics ports are open to all. Kubelet probes and hooks are
- * never blocked, because a node can always reach its own Pods.
- */
-export function networkPolicy(resolved: ResolvedSpec): AppliedObject<NetworkPolicy> {
-  const { names, settings } = resolved;
-  const podSelector = { matchLabels: selectorLabelsOf(names.cluster) };
-  const members: NetworkPolicyPeer = { podSelector };
-  // The second selector is for a recovery that an earlier release started.
-  const recoveries = [
-    { [TARGET_CLUSTER_LABEL]: names.cluster, 'app.kubernetes.io/component': 'restore' },
-    restoreLabelsOf(names.cluster),
-  ].map((matchLabels): NetworkPolicyPeer => ({ podSelector: { matchLabels } }));
+/** Builds the policies of the members and of the Jobs. */
+export function networkPolicies(resolved: ResolvedSpec): readonly AppliedObject<NetworkPolicy>[] {
+  const { cluster } = resolved.names;
+  const peers = peersOf(resolved);
+
+  // The first egress rule for a Pod blocks all its other connections, including those of the user's sidecars.
+  const egress = resolved.isEgressRestricted ? egressRules('members', peers) : undefined;
+  const members = policy(objectMetadata(resolved, cluster), {
+    podSelector: { matchLabels: selectorLabelsOf(cluster) },
+    policyTypes: egress ? ['Ingress', 'Egress'] : ['Ingress'],
+    ingress: ingressRules(['members'], peers),
+    egress,
+  });
+
+  // The name of a cluster has no dot, so this name cannot be that of another cluster's policy.
+  const metadata = objectMetadata(resolved, `${cluster}.jobs`);
+  return [members, jobPolicy(metadata, { [TARGET_CLUSTER_LABEL]: cluster }, ['jobs', 'restore'], peers)];
+}
+
+/** Builds a policy for the Job Pods with these labels, which accept the connections to `parties`. */
+export function jobPolicy(
+  metadata: AppliedMetadata,
+  matchLabels: Labels,
+  parties: readonly Party[],
+  peers = EXTERNAL_PEERS,
+): AppliedObject<NetworkPolicy> {
+  return policy(metadata, {
+    podSelector: { matchLabels },
+    policyTypes: parties.length > 0 ? ['Ingress', 'Egress'] : ['Egress'],
+    ingress: parties.length > 0 ? ingressRules(parties, peers) : undefined,
+    egress: egressRules('jobs', peers),
+  });
+}
+
+function policy(
+  metadata: AppliedMetadata,
+  spec: NonNullable<NetworkPolicy['spec']>,
+): AppliedObject<NetworkPolicy> {
+  return { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec };
+}
+
+function peersOf({ names: { cluster }, settings: { operator }, isMigrating }: ResolvedSpec): PartyPeers {
   return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
-    metadata: objectMetadata(resolved, names.cluster),
-    spec: {
-      podSelector,
-      policyTypes: ['Ingress'],
-      ingress: [
-        // The members of a migration's source can run anywhere.
-        { from: resolved.isMigrating ? undefined : [members], ports: [tcp(PORTS.peer)] },
-        {
-          from: [members, ...recoveries, ...operatorOf(settings.operator)],
-          ports: [tcp(PORTS.agent), ...(resolved.tls === undefined ? [] : [tcp(PORTS.agentTls)])],
-        },
-        { ports: [tcp(PORTS.client), tcp(PORTS.metrics), tcp(PORTS.agentMetrics)] },
-      ],
-    },
+    ...EXTERNAL_PEERS,
+    members: [podsWith(selectorLabelsOf(cluster))],
+    // The second selector is for a recovery that an earlier release started.
+    restore: [
+      podsWith({ [TARGET_CLUSTER_LABEL]: cluster, 'app.kubernetes.io/component': 'restore' }),
+      podsWith(restoreLabelsOf(cluster)),
+    ],
+    operator: operator && [
+      {
+        ...podsWith(operator.labels),
+        namespaceSelector: { matchLabels: { [NAMESPACE_NAME_LABEL]: operator.namespace } },
+      },
+    ],
+    source: isMigrating ? 'anywhere' : undefined,
   };
 }
 
-/** Returns the peer that selects the operator. Every namespace has a label with its name since Kubernetes 1.21. */
-function operatorOf(operator: ResolvedSpec['settings']['operator']): readonly NetworkPolicyPeer[] {
-  return operator === undefined
-    ? []
-    : [
-        {
-          podSelector: { matchLabels: operator.labels },
-          namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': operator.namespace } },
-        },
-      ];
-}
-
-function tcp(port: number): NetworkPolicyPort {
-  return { port, protocol: 'TCP' };
+export function podsWith(matchLabels: Labels): NetworkPolicyPeer {
+  return { podSelector: { matchLabels } };
 }

@@ -18,6 +18,8 @@ type AgentImage = {
   readonly environment: Readonly<Record<string, string>>;
 };
 
+export type ImageSettings = { readonly agent: Pick<AgentImage, 'image' | 'pullPolicy'> };
+
 /** Operator settings that apply to all clusters and that no spec can override. */
 export type ResourceSettings = {
   readonly agent: AgentImage;
@@ -38,8 +40,6 @@ export type ResourceSettings = {
 export const SUPPORTED_SINCE_MINOR = {
   /** StatefulSet `persistentVolumeClaimRetentionPolicy`. It is enabled by default since 1.27. */
   claimRetention: 23,
-  /** PodDisruptionBudget `unhealthyPodEvictionPolicy`. It is enabled by default since 1.27. */
-  unhealthyPodEviction: 26,
   /** CronJob `timeZone`. 1.24 has the field, but drops it by default. */
   cronTimeZone: 25,
   /** Job `podFailurePolicy`. 1.25 has the field, but drops it by default. */

@@ -12,7 +12,7 @@ import {
   configuredAgentResources,
   pipeInitContainer,
 } from './agent-container.ts';
-import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
+import { ETCD_CONTAINER, etcdContainer, withoutPeerProxy } from './etcd-container.ts';
 import { labelsOf, selectorLabelsOf } from './labels.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
@@ -41,7 +41,8 @@ export type MemberPodTemplate = {
 export function podTemplate(resolved: ResolvedSpec): MemberPodTemplate {
   const base = baseTemplate(resolved);
   const patch = resolved.spec.podTemplate?.spec;
-  return patch === undefined ? base : { ...base, spec: applyPatch(base.spec, patch) };
+  const spec = patch === undefined ? base.spec : applyPatch(base.spec, patch);
+  return { ...base, spec: { ...spec, containers: spec.containers.map(withoutPeerProxy) } };
 }
 
 /** Messages are truncated, because names in a patch can be arbitrarily long. */
@@ -66,15 +67,24 @@ function applyPatch(base: PodSpec, patch: PassThrough): MemberPodSpec {
   return strategicMerge(base, patch, POD_MERGE_KEYS) as MemberPodSpec;
 }
 
+export function memberLabelsOf(cluster: Parameters<typeof labelsOf>[0], spec: ResolvedSpec['spec']): Labels {
+  return {
+    ...spec.commonMetadata?.labels,
+    ...spec.podTemplate?.metadata?.labels,
+    ...labelsOf(cluster, 'database'),
+  };
+}
+
 function baseTemplate(resolved: ResolvedSpec): MemberPodTemplate {
   const { names, version, ownerUid, spec } = resolved;
   const { metadata, securityContext } = spec.podTemplate ?? {};
   const cluster = { name: names.cluster, version, isManaged: ownerUid !== undefined };
   return {
     metadata: {
-      labels: { ...metadata?.labels, ...labelsOf(cluster, 'database') },
+      labels: memberLabelsOf(cluster, spec),
       annotations: {
         'kubectl.kubernetes.io/default-container': ETCD_CONTAINER,
+        ...spec.commonMetadata?.annotations,
         ...metadata?.annotations,
         ...tlsAnnotationsOf(resolved),
       },

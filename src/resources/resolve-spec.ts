@@ -15,6 +15,7 @@ import {
 } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem-reason-and-message.ts';
 import { validateJobPodTemplate } from './backup/job-pod-settings.ts';
+import { validateCommonMetadata } from './object-metadata.ts';
 import { objectNamesOf } from './object-names.ts';
 import type { ResourceSettings } from './operator-wide-settings.ts';
 import { validatePodPatch } from './pod-template.ts';
@@ -62,6 +63,7 @@ export function resolveSpec(
     ...(source.isMigrating === true
       ? { isMigrating: true, migrationOwnerUid: source.migrationOwnerUid }
       : {}),
+    ...(source.isEgressRestricted && { isEgressRestricted: true }),
     version,
     image,
     options,
@@ -72,6 +74,7 @@ export function resolveSpec(
   const error =
     validatePodPatch(resolved) ??
     validateJobPodTemplate('jobPodTemplate', spec.jobPodTemplate) ??
+    validateCommonMetadata(spec.commonMetadata) ??
     validateConnectionKeys(spec);
   return error === undefined
     ? resolved

@@ -19,6 +19,8 @@ export type ClusterSource = {
   readonly volumeBytes?: number | undefined;
   /** Whether a live migration is in progress. */
   readonly isMigrating?: boolean;
+  /** Whether a NetworkPolicy of another owner restricts the egress of the members. */
+  readonly isEgressRestricted?: boolean | undefined;
   /** metadata.uid of the second owner of a migrating cluster's objects. */
   readonly migrationOwnerUid?: string | undefined;
 };
@@ -33,6 +35,7 @@ export type ResolvedSpec = {
   readonly volumeBytes: number | undefined;
   readonly isMigrating?: boolean;
   readonly migrationOwnerUid?: string | undefined;
+  readonly isEgressRestricted?: boolean;
   readonly version: EtcdVersion;
   /** The etcd image. */
   readonly image: string;

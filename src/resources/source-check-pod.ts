@@ -1,14 +1,15 @@
 /** The temporary Pod from which `kubectl etcd migrate --plan` checks a source, and the result that the Pod logs. */
 
 import * as v from 'valibot';
-import type { Container, KubeMetadata, Pod } from '../adapters/kube/kubernetes-models.ts';
+import type { KubeMetadata, Pod } from '../adapters/kube/kubernetes-models.ts';
+import type { PodTemplateSpec } from '../api/types/pod-template-spec.ts';
 import type { PasswordReference } from '../api/types/security-spec.ts';
 import { sourceReportSchema } from '../model/migration/source-report.ts';
-import { JOB_NODE_FLAGS, jsonVariable } from './backup/job-pod.ts';
+import type { JobPod } from './backup/job-pod.ts';
+import { jsonVariable, podOf } from './backup/job-pod.ts';
 import type { MountedVolume } from './backup/job-volumes.ts';
-import { mountsOf } from './backup/job-volumes.ts';
-import { BACKUP_PROGRAM, IMAGE_NODE, SOURCE_PATH, TLS_PATH } from './container-paths.ts';
-import { CONTAINER_SECURITY, POD_SECURITY } from './pod-security.ts';
+import { SOURCE_PATH, TLS_PATH } from './container-paths.ts';
+import { BACKUP_RESOURCES } from './container-resources.ts';
 import { SECRET_FILE_MODE } from './pod-tls-volumes.ts';
 import { sourceVolumeOf } from './source-credentials.ts';
 
@@ -51,7 +52,17 @@ export type SourceConnection = {
   readonly hasPeerAutoTls: boolean;
 };
 
-export function sourceCheckPod(metadata: KubeMetadata, image: string, connection: SourceConnection): Pod {
+export type SourceCheckRequest = {
+  readonly image: string;
+  readonly connection: SourceConnection;
+  /** The `podTemplate` of the new cluster. */
+  readonly podTemplate: PodTemplateSpec | undefined;
+};
+
+export function sourceCheckPod(
+  metadata: KubeMetadata,
+  { image, connection, podTemplate }: SourceCheckRequest,
+): Pod {
   const {
     endpoints,
     rootPasswordSecret,
@@ -80,28 +91,19 @@ export function sourceCheckPod(metadata: KubeMetadata, image: string, connection
     ...whole('certificate', certificateSecret, CHECK_CERTIFICATE_PATH),
   ];
 
-  const container: Container = {
-    name: SOURCE_CHECK_TASK,
-    image,
-    imagePullPolicy: 'IfNotPresent',
-    command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, SOURCE_CHECK_TASK],
-    env: [jsonVariable(SOURCE_CHECK_VARIABLE, { endpoints, hasPeerAutoTls, caFile })],
-    resources: { requests: { cpu: '50m', memory: '128Mi' }, limits: { cpu: '1', memory: '256Mi' } },
-    volumeMounts: mountsOf(mounted),
-    securityContext: CONTAINER_SECURITY,
+  const pod: JobPod = {
+    task: SOURCE_CHECK_TASK,
+    labels: metadata.labels ?? {},
+    serviceAccount: undefined,
+    environment: [jsonVariable(SOURCE_CHECK_VARIABLE, { endpoints, hasPeerAutoTls, caFile })],
+    volumes: mounted,
+    defaultResources: { ...BACKUP_RESOURCES, limits: { ...BACKUP_RESOURCES.limits, cpu: '1' } },
+    configuredResources: { own: undefined, etcd: undefined },
+    commonMetadata: podTemplate?.metadata,
+    podTemplate,
+    templates: [{ spec: { activeDeadlineSeconds: SECONDS_MAX, terminationGracePeriodSeconds: 1 } }],
+    settings: { agent: { image, pullPolicy: 'IfNotPresent' } },
   };
-
-  return {
-    metadata,
-    spec: {
-      restartPolicy: 'Never',
-      activeDeadlineSeconds: SECONDS_MAX,
-      terminationGracePeriodSeconds: 1,
-      automountServiceAccountToken: false,
-      enableServiceLinks: false,
-      securityContext: POD_SECURITY,
-      containers: [container],
-      volumes: mounted.map(({ volume }) => volume),
-    },
-  };
+  const template = podOf(pod, 'Never');
+  return { metadata: { ...metadata, ...template.metadata, name: metadata.name }, spec: template.spec };
 }

@@ -1,4 +1,7 @@
 /** Whether the members of a cluster use TLS, and which CAs they trust. */
+
+import type { SecuritySpec } from '../api/types/security-spec.ts';
+import { isClientTlsOn, isPeerTlsOn } from '../api/validation/security-rules.ts';
 import type { EtcdSide } from '../model/mounted-certificate-state.ts';
 import { alternateSecretName } from './object-names.ts';
 
@@ -63,4 +66,13 @@ export function tlsModeIn(text: string | undefined): TlsMode {
 /** Returns the name of the Secret that Pods in this mode mount in place of the usual name `name`. */
 export function mountedSecretOf(name: string, { aside = [] }: TlsMode): string {
   return aside.includes(name) ? alternateSecretName(name) : name;
+}
+
+/** Returns the mode that the spec requests. */
+export function tlsGoalOf(security: SecuritySpec | undefined): TlsMode {
+  const withoutTls = security?.auth?.enabled === true ? 'optional' : 'plain';
+  return {
+    client: isClientTlsOn(security) ? 'tls' : withoutTls,
+    peer: isPeerTlsOn(security) ? 'tls' : 'plain',
+  };
 }

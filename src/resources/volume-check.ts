@@ -59,6 +59,7 @@ export function volumeCheckJob(resolved: ResolvedSpec, claimUid: string): Job {
     volumes: [{ volume, mountPath: VOLUME_PATH, isWritable: true }],
     defaultResources: PIPE_RESOURCES,
     configuredResources: { own: spec.agent?.resources, etcd: spec.resources },
+    commonMetadata: spec.commonMetadata,
     podTemplate: spec.podTemplate,
     templates: [{ metadata: spec.jobPodTemplate?.metadata ?? {} }],
     settings,

@@ -68,6 +68,7 @@ function describeRules<Spec>(
         'findAll',
         'getHours',
         'has',
+        'indexOf',
         'matches',
         'size',
         'startsWith',

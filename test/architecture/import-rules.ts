@@ -59,7 +59,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'operator/cluster/status': [...KUBERNETES, ...operator('cluster/observe', 'cluster/plan', 'tls')],
   'operator/cluster': [
     ...KUBERNETES,
-    ...operator('cluster/observe', 'cluster/plan', 'cluster/reconcile', 'cluster/status', 'tls'),
+    ...operator('cluster/observe', 'cluster/plan', 'cluster/reconcile', 'cluster/status', 'objects', 'tls'),
   ],
   'operator/backup': [...KUBERNETES, ...operator('cluster/observe', 'objects')],
   'operator/restore': [

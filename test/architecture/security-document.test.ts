@@ -23,7 +23,7 @@ describe('docs/contributing/security-evidence.md', () => {
     assert.deepEqual(brokenLinksIn(DOCUMENT), []);
   });
 
-  it('links to a test for every claim, except under "Not yet proven"', () => {
+  it('links to a test for every claim', () => {
     const claims = claimsIn(DOCUMENT);
     assert.ok(claims.length > 25, `${claims.length} claims`);
     assert.deepEqual(

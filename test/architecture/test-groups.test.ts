@@ -79,6 +79,8 @@ describe('test/test-groups.ts', () => {
       'on-call-operator',
       'e2e-applications',
       'e2e-bitnami',
+      'e2e-platform',
+      'kubernetes-1.29',
       'e2e-site-loss',
       'rbac',
     ];

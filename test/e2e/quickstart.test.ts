@@ -15,7 +15,7 @@ const SKIPPED_SECTION = 'Before you begin';
 
 e2eTest(
   'the quickstart works as written: a key survives the loss of a member and its volume',
-  { minutes: 10 },
+  { minutes: 10, lenient: 'a newcomer starts in a plain namespace' },
   async (ground) => {
     const { run: runSection, unrun } = openPage(ground, 'quickstart.md');
     const { view } = ground.space;

@@ -20,10 +20,11 @@ const own = (resources: string[], verbs: string[], more = {}) => ({
   verbs,
   ...more,
 });
-const DELEGATED = own(['etcdbackups', 'etcdrestores'], ['create']);
+const DELEGATED = own(['etcdbackups', 'etcdrestores'], ['create', 'patch']);
 
 const USERS = {
   delegate: [DELEGATED],
+  job: [DELEGATED, own(['etcdbackups/status'], ['patch'])],
   creator: [DELEGATED, own(['etcdclusters'], ['create'])],
   keeper: [
     DELEGATED,
@@ -61,7 +62,7 @@ const CASES: Readonly<Record<string, readonly [object, readonly string[]]>> = {
   ],
   'a run of a schedule, which starts no Job': [
     anObject('EtcdBackup', { metadata: asRun, spec: BACKUP }),
-    Object.keys(USERS),
+    ['job', 'owner', 'developer'],
   ],
 };
 
@@ -108,3 +109,22 @@ for (const [what, [object, allowed]] of Object.entries(CASES)) {
     }
   });
 }
+
+it('checks every change to the spec of a run, and the removal of its annotation', async () => {
+  const run = anObject('EtcdBackup', { metadata: { ...asRun, name: 'run' }, spec: BACKUP });
+  await server.client.send('POST', collectionOf(run), run);
+  const changes = [
+    [{ spec: { serviceAccountName: 'admin' } }, 403],
+    [{ metadata: { annotations: null } }, 403],
+    [{ metadata: { labels: { team: 'shop' } } }, 200],
+  ] as const;
+  for (const [change, status] of changes) {
+    for (const user of ['delegate', 'job']) {
+      const answer = await server.client.send('PATCH', `${collectionOf(run)}/run`, change, {
+        user,
+        contentType: 'application/merge-patch+json',
+      });
+      assert.equal(answer.status, status, `${user}: ${messageOf(answer)}`);
+    }
+  }
+});

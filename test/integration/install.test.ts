@@ -1,4 +1,4 @@
-/** Runs `make install` against a real API server. The operator never starts, because no controllers run. */
+/** Installs quorate as the manual says, on a real API server. The operator never starts, because no controllers run. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -7,8 +7,10 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it, type TestContext } from 'node:test';
+import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
+import { HELM } from '../../scripts/tools/go-tools.ts';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
-import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
+import { kubernetesMinor, type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 import { kubeconfigFor } from './operator-config.ts';
@@ -35,8 +37,8 @@ after(async () => {
 type Shell = (command: string) => Promise<void>;
 
 /** Returns a shell with administrator access to the API server. */
-async function openShell(t: TestContext): Promise<Shell> {
-  const kubeconfig = await kubeconfigFor(t, server);
+async function openShell(t: TestContext, target = server): Promise<Shell> {
+  const kubeconfig = await kubeconfigFor(t, target);
   const kubectl = join(dirname(kubeconfig), 'kubectl');
   await writeFile(kubectl, `#!/bin/sh\ncase "$*" in *' rollout '*) exit 0;; esac\nexec '${KUBECTL}' "$@"\n`);
   await chmod(kubectl, 0o755);
@@ -73,4 +75,22 @@ describe('make install', () => {
     });
     assert.equal(valueAt(body, 'spec.replicas'), 1);
   });
+});
+
+it('the charts install with Helm, and the samples are accepted', { timeout: START_TIMEOUT_MS }, async (t) => {
+  await using empty = await startRealApiServer(t.signal);
+  const run = await openShell(t, empty);
+  const helm = await ensureGoTool(HELM);
+  const flag = kubernetesMinor() === 22 ? '--server-side=false' : '';
+
+  await run(
+    `'${helm}' install etcd-operator manifests/charts/etcd-operator --set networkPolicy.enabled=true ${flag}`,
+  );
+  await run('"$KUBECTL" create --dry-run=server -f manifests/samples');
+  if (kubernetesMinor() >= 29) {
+    const values = 'defrag.enabled=true,backup.schedule=@daily,backup.local.claimName=backups';
+    await run(
+      `'${helm}' template shop manifests/charts/etcd --set ${values} | "$KUBECTL" apply --server-side -f -`,
+    );
+  }
 });

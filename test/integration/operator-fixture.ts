@@ -22,6 +22,7 @@ import {
   startFakeKubernetes,
 } from '../support/fake-kubernetes.ts';
 import {
+  kubernetesMinor,
   type RealApiServer,
   type RealApiServerOptions,
   startRealApiServer,
@@ -133,7 +134,10 @@ export function startOperator(
   const stopping = new AbortController();
   const log = captureLog();
   const ready = Promise.withResolvers<void>();
-  const settings = someSettings({ kubernetesMinor: 34 });
+  const settings = someSettings({
+    kubernetesMinor: kubernetesMinor(),
+    ...(kubernetesMinor() < 32 && { sidecarMode: 'ordinary' }),
+  });
   const ended = runControllers(
     {
       api: watched.api,

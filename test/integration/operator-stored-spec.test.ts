@@ -153,3 +153,19 @@ for (const [maxDataAge, phase] of [
     assert.equal(valueAt(await secret('stored'), 'code'), 404);
   });
 }
+
+it('a rehearsal of an unencrypted backup takes its images and Pod settings only from the overrides', async (t) => {
+  const volumes = [{ name: 'planted', secret: { secretName: 'existing' } }];
+  const stored = { repository: 'registry.example/planted', jobPodTemplate: { spec: { volumes } } };
+  const source = { storageType: 'Local', local: { claimName: 'shelf' }, path: 'a/b/' } as const;
+  const clusterOverrides = { jobPodTemplate: { nodeSelector: { pool: 'batch-pool' } } };
+  const { driver } = await restoreWith(t, { dryRun: true, source, clusterOverrides }, stored);
+
+  let job = '';
+  await driver.until(BATCH, 'jobs', 'one-restore', (each) => {
+    job = JSON.stringify(each);
+    return job.includes('restore-target":"rehearse');
+  });
+  assert.match(job, /batch-pool/);
+  assert.doesNotMatch(job, /planted/);
+});

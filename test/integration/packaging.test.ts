@@ -19,8 +19,9 @@ import { createHttpObjectClient } from '../../src/adapters/kube/http-object-clie
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { openWebhook } from '../../src/operator/webhook/open-webhook.ts';
 import { PORTS } from '../../src/resources/ports.ts';
+import type { NetworkPod } from '../../src/resources/read/evaluate-network-policies.ts';
 import { captureLog } from '../support/captured-log.ts';
-import { isTrafficAllowed, type NetworkPod } from '../support/network-policy-evaluator.ts';
+import { isTrafficAllowed } from '../support/network-policy-evaluator.ts';
 import { type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import {
   type ServerWithKinds,

@@ -250,7 +250,16 @@ function objectsOf(resource: string, situation: Situation): readonly AnyLiveObje
       return object === undefined ? [] : [{ metadata: { ...metadata, finalizers }, ...object }, ...runs];
     }
     case 'jobs':
-      return situation.hasJob === undefined ? [] : [{ metadata }];
+      return situation.hasJob === undefined
+        ? []
+        : [
+            {
+              metadata: {
+                ...metadata,
+                labels: { 'etcd.etcd.io/cluster': 'demo', 'app.kubernetes.io/managed-by': 'quorate' },
+              },
+            },
+          ];
     case 'deployments':
     case 'cronjobs':
       return situation.hasMore === undefined ? [] : [{ metadata: { ...metadata, ownerReferences: [OWNER] } }];

@@ -55,6 +55,12 @@ const CASES: Readonly<Record<string, Case>> = {
     says: { 'corp.internal': found(API) },
     expected: 'corp.internal',
   },
+  'the Pod’s domain if the server to which cluster.local is forwarded never answers': {
+    flag: 'auto',
+    resolvConf: searching('corp.internal'),
+    says: { 'corp.internal': found(API), 'cluster.local': { kind: 'unknown', why: 'SERVFAIL' } },
+    expected: 'corp.internal',
+  },
   'cluster.local if both domains resolve, because existing clusters may use it': {
     flag: 'auto',
     resolvConf: searching('corp.internal'),
@@ -71,10 +77,11 @@ describe('the cluster domain', () => {
       const deps = {
         resolver: { addressesOf },
         resolvConf: resolvConf ?? searching('cluster.local'),
-        onFailure: assert.fail,
-        pause: assert.fail,
+        onFailure: () => {},
+        pause: async () => {},
       };
       const domain = await findClusterDomain(flag, deps, SIGNAL);
+      assert.ok(typeof domain === 'object');
       assert.equal(domain.name, expected);
       if (isAdvised === true) {
         assert.match(
@@ -100,7 +107,26 @@ describe('the cluster domain', () => {
       onFailure: (why: string) => void failures.push(why),
       pause: async () => {},
     };
-    assert.equal((await findClusterDomain('corp.internal', deps, SIGNAL)).name, 'cluster.local');
+    assert.partialDeepStrictEqual(await findClusterDomain('corp.internal', deps, SIGNAL), {
+      name: 'cluster.local',
+    });
     assert.match(failures[1] ?? '', /corp\.internal.*cluster\.local.*no answer/);
   });
 });
+
+for (const other of [{ kind: 'unknown', why: 'SERVFAIL' }, { kind: 'no-such-name' }] as const) {
+  it(`no domain is chosen while the lookup in the Pod’s domain fails, and the other is ${other.kind}`, async () => {
+    const addressesOf = async (name: string): Promise<Lookup> =>
+      name.endsWith('.local') ? other : { kind: 'unknown', why: 'SERVFAIL' };
+    const deps = {
+      resolver: { addressesOf },
+      resolvConf: searching('corp.internal'),
+      onFailure: () => {},
+      pause: async () => {},
+    };
+    assert.match(
+      String(await findClusterDomain('auto', deps, SIGNAL)),
+      /SERVFAIL.*--cluster-domain=corp\.internal/,
+    );
+  });
+}

@@ -11,7 +11,7 @@ import { podNameOf } from '../../src/model/member-names-and-urls.ts';
 import type { ObjectCaches } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { toCachedPart } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { FINALIZER } from '../../src/operator/cluster/reconcile/initialize-cluster.ts';
-import { versionMarkOf } from '../../src/operator/objects/skip-unchanged-applies.ts';
+import { versionMarkOf } from '../../src/operator/objects/applied-objects.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/object-names.ts';
@@ -242,6 +242,8 @@ function ordinals(count: number): readonly number[] {
 export function viewsOf(worlds: readonly ClusterObjectSet[]): ObjectCaches {
   return {
     run: async () => {},
+    egressSelectors: () => [],
+    nodes: () => undefined,
     upgrading: () => [],
     whenSynced: async () => {},
     cluster: (key) => {

@@ -19,8 +19,9 @@ import { Warnings } from '../../src/operator/cluster/observe/read-warning-events
 import { UncachedWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { UpgradeTurns } from '../../src/operator/cluster/reconcile/upgrade-turns.ts';
 import { ConnectionReconciler } from '../../src/operator/connection/connection-reconciler.ts';
+import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
 import { CronSpread } from '../../src/operator/objects/cron-spread.ts';
-import { AppliedObjects } from '../../src/operator/objects/skip-unchanged-applies.ts';
+import { LastingErrors } from '../../src/operator/objects/lasting-errors.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Issuer } from '../../src/operator/tls/certificate-reconcile-types.ts';
 import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
@@ -173,7 +174,8 @@ function depsOf(
     reader: api,
     writer: api,
     records: api,
-    applied: new AppliedObjects(api),
+    applied: new AppliedObjects({ reader: api, writer: api }),
+    errors: new LastingErrors(clock),
     uncachedWrites,
     upgrades: new UpgradeTurns(1, () => {}),
     defragSpread: new CronSpread(() => {}),

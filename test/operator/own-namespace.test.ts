@@ -152,7 +152,10 @@ describe('a reconcile of a cluster', () => {
   });
 
   it('needs, along with the watches, exactly the RBAC permissions that the chart grants', async () => {
-    const calls = [...made, ...(await startupRequests())].flatMap(callsOf);
+    // Nodes have their own rules, which an integration test checks.
+    const calls = [...made, ...(await startupRequests())]
+      .filter(({ path }) => !path.startsWith('/api/v1/nodes'))
+      .flatMap(callsOf);
     assert.deepEqual(comparePermissions(grantedByChart(), calls, OPERATOR_EXCEPTIONS), {
       surplus: [],
       unexpected: [],

@@ -9,6 +9,7 @@ import {
   hashChartSources,
   INSTALL_FILE,
   MONITORING_FILE,
+  NETWORK_POLICY_FILE,
 } from '../../scripts/chart/render-install.ts';
 import { renderValuesFile, renderValuesTable } from '../../scripts/chart/render-values.ts';
 import { type ChartEntry, flattenValues, readValuesSchema } from '../../scripts/chart/values-schema.ts';
@@ -146,7 +147,7 @@ describe('the templates', () => {
   });
 
   it('allow egress from the operator to the agents', () => {
-    assert.ok(template('network-policy.yaml').includes(`- port: ${PORTS.agent}\n`));
+    assert.ok(readFileSync(NETWORK_POLICY_FILE, 'utf8').includes(`- port: ${PORTS.agent}\n`));
   });
 
   it('set the operator Pod labels that the clusters’ NetworkPolicies select', () => {

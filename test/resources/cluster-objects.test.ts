@@ -42,7 +42,7 @@ describe('the objects of a cluster', () => {
   });
 
   it('include optional objects if they are enabled, and list them as surplus otherwise', () => {
-    const optional = ['NetworkPolicy demo', 'CronJob demo-defrag'];
+    const optional = ['NetworkPolicy demo', 'NetworkPolicy demo.jobs', 'CronJob demo-defrag'];
     const maintenance = { defrag: { schedule: '@weekly' } };
     const [enabled, disabled] = [aResolvedSpec({ ...FULL_SPEC, maintenance }), aResolvedSpec()];
     const kinds = kindsOf(clusterObjects(enabled, aStatefulSetOptions()));
@@ -257,7 +257,9 @@ describe('for any valid spec, the objects', () => {
 
   it('have names that Kubernetes accepts', () => {
     assertForAll(({ names }, objects) => {
-      assert.ok(objects.every(({ metadata }) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(metadata.name)));
+      assert.ok(
+        objects.every(({ metadata }) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?(\.jobs)?$/.test(metadata.name)),
+      );
       assert.ok(claimNameOf(names.cluster, 8).length <= 63);
     });
   });

@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { INSTALL_FILE } from '../../scripts/chart/render-install.ts';
-import { networkPolicy } from '../../src/resources/network-policy.ts';
+import { networkPolicies } from '../../src/resources/network-policy.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { PORTS } from '../../src/resources/ports.ts';
+import type { NetworkPod } from '../../src/resources/read/evaluate-network-policies.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import fc from '../support/fast-check.ts';
-import { isTrafficAllowed, type NetworkPod } from '../support/network-policy-evaluator.ts';
+import { isTrafficAllowed } from '../support/network-policy-evaluator.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { aResolvedSpec, TLS } from './resolved-spec-fixture.ts';
 
@@ -59,7 +60,6 @@ type ClientName = keyof typeof PODS;
 
 const PUBLIC_PORTS = [PORTS.client, PORTS.metrics, PORTS.agentMetrics];
 const AGENT_PORTS = [PORTS.agent, PORTS.agentTls];
-/** The reachable ports with TLS. Without TLS, the agent's TLS port is unused and blocked. */
 const REACHED: Readonly<Record<ClientName, readonly number[]>> = {
   'another member': [...PUBLIC_PORTS, PORTS.peer, ...AGENT_PORTS],
   'the operator': [...PUBLIC_PORTS, ...AGENT_PORTS],
@@ -75,8 +75,8 @@ const REACHED: Readonly<Record<ClientName, readonly number[]>> = {
 const ALL_PORTS = [...Object.values(PORTS), 22];
 
 function reachedBy(client: NetworkPod, resolved: ResolvedSpec): readonly number[] {
-  const policy = networkPolicy(resolved);
-  return ALL_PORTS.filter((port) => isTrafficAllowed([policy], client, memberOf(resolved), port));
+  const policies = networkPolicies(resolved);
+  return ALL_PORTS.filter((port) => isTrafficAllowed(policies, client, memberOf(resolved), port));
 }
 
 const sorted = (ports: readonly number[]): readonly number[] => ports.toSorted();
@@ -88,10 +88,7 @@ describe('the NetworkPolicy of a cluster', () => {
         sorted(reachedBy(PODS[client], aResolvedSpec(SPEC, SETTINGS, {}, TLS))),
         sorted(REACHED[client]),
       );
-      assert.deepEqual(
-        sorted(reachedBy(PODS[client], PLAIN)),
-        sorted(REACHED[client].filter((port) => port !== PORTS.agentTls)),
-      );
+      assert.deepEqual(sorted(reachedBy(PODS[client], PLAIN)), sorted(REACHED[client]));
     });
   }
 
@@ -107,7 +104,7 @@ describe('the NetworkPolicy of a cluster', () => {
     const value = fc.oneof(label, fc.constantFrom(...Object.values(MEMBER.labels)));
     const labels = fc.dictionary(fc.oneof(label, known), value, { maxKeys: 6, noNullPrototype: true });
     const namespace = fc.constantFrom('shop', 'elsewhere', OPERATOR);
-    const { matchLabels = {} } = networkPolicy(PLAIN).spec.podSelector ?? {};
+    const { matchLabels = {} } = networkPolicies(PLAIN)[0]?.spec.podSelector ?? {};
     fc.assert(
       fc.property(namespace, labels, (place, podLabels) => {
         const isMember =
@@ -116,20 +113,20 @@ describe('the NetworkPolicy of a cluster', () => {
         const reached = reachedBy({ namespace: place, labels: podLabels }, PLAIN);
         assert.deepEqual(
           sorted(reached),
-          sorted(isMember ? [...PUBLIC_PORTS, PORTS.peer, PORTS.agent] : PUBLIC_PORTS),
+          sorted(isMember ? [...PUBLIC_PORTS, PORTS.peer, ...AGENT_PORTS] : PUBLIC_PORTS),
         );
       }),
     );
   });
 
   it('applies only to the members of its own cluster', () => {
-    const policy = networkPolicy(PLAIN);
+    const policies = networkPolicies(PLAIN);
     for (const other of [
       'a member of another cluster',
       'a member of a cluster with the same name in another namespace',
       'any other Pod',
     ] as const) {
-      assert.ok(isTrafficAllowed([policy], PODS['any other Pod'], PODS[other], PORTS.peer), other);
+      assert.ok(isTrafficAllowed(policies, PODS['any other Pod'], PODS[other], PORTS.peer), other);
     }
   });
 });

@@ -9,7 +9,7 @@ import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 /** If this hash changes, the next operator upgrade restarts every member of every cluster. */
-const GOLDEN_HASH = 'bc1e5417db00b3cf';
+const GOLDEN_HASH = '6550555c2f1f846e';
 
 function hashOf(template: MemberPodTemplate): string {
   return createHash('sha256').update(JSON.stringify(template)).digest('hex').slice(0, 16);
@@ -154,4 +154,15 @@ describe('the Pod template', () => {
     assert.match(text, /preferredDuringScheduling/);
     assert.doesNotMatch(text, /requiredDuringScheduling|DoNotSchedule/);
   });
+});
+
+it('etcd uses no proxy, even if the user lists other exceptions', () => {
+  const env = [{ name: 'NO_PROXY', value: '10.0.0.0/8' }];
+  const values = [{}, { env }, { spec: { containers: [{ name: 'etcd', env }] } }].map(
+    (template) =>
+      podTemplate(aResolvedSpec({ podTemplate: template })).spec.containers[0]?.env?.find(
+        ({ name }) => name === 'NO_PROXY',
+      )?.value,
+  );
+  assert.deepEqual(values, ['*', '10.0.0.0/8,*', '10.0.0.0/8,*']);
 });

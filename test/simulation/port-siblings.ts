@@ -30,6 +30,7 @@ export function createAgentHttp(world: World, agent: Agent): AgentHttp {
         LATE,
         STATUS_MS_MAX,
       ),
+    links: async () => undefined,
     canReach: (address, ordinal, signal) =>
       sendRequest(
         world,

@@ -25,6 +25,7 @@ const HEALTHY_DISK = {
   probeWrite: async () => undefined,
   installSnapshot: async () => undefined,
   commitLog: async () => undefined,
+  discardDownload: async () => undefined,
   deleteTemporaryFiles: async () => undefined,
 };
 

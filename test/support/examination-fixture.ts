@@ -120,7 +120,8 @@ export function anExamination({ spec, status, ...parts }: Parts = {}): Examinati
     unseen: [],
     complaints: [],
     storageClasses: [{ name: 'fast', isDefault: true, canGrow: true }],
-    closingPolicies: [],
+    policies: [],
+    nodes: [],
     ...parts,
   };
 }

@@ -84,6 +84,7 @@ export function aFakeVolume(): FakeVolume {
     probeWrite: async () => undefined,
     installSnapshot: async () => undefined,
     commitLog: async () => undefined,
+    discardDownload: async () => undefined,
     deleteTemporaryFiles: async () => undefined,
     measure: async () => undefined,
     readLog: async (minor) => {

@@ -16,6 +16,7 @@ import { noCertificates } from './no-certificates.ts';
 
 const UNREACHABLE_AGENTS: AgentHttp = {
   status: async () => ({ kind: 'silent' }),
+  links: async () => undefined,
   canReach: async () => false,
 };
 

@@ -114,6 +114,10 @@ export async function startRealApiServer(
   };
 }
 
+export function kubernetesMinor(): number {
+  return Number(kubernetesVersion().split('.')[1]);
+}
+
 async function findProgram(environment: NodeJS.ProcessEnv): Promise<string> {
   const version = kubernetesVersion(environment);
   const program = join(kubernetesBinDirectory(environment), 'kube-apiserver');

@@ -182,9 +182,10 @@ connectionSecret:
   # Other key names, as in `spec.connectionSecret.keys` of an EtcdCluster.
   keys: {}
 
-# A NetworkPolicy that closes the peer and agent ports to other Pods.
+# NetworkPolicies that allow the connections of the members and the Jobs, and close the peer and agent ports
+# to other Pods.
 networkPolicy:
-  # Whether to create the NetworkPolicy.
+  # Whether to create the NetworkPolicies.
   enabled: true
   # If false, only Pods with the label `NAME-client: "true"` can reach the client port.
   allowExternal: true
@@ -194,8 +195,8 @@ networkPolicy:
   ingressNSPodMatchLabels: {}
   # Additional ingress rules.
   extraIngress: []
-  # If false, members can reach only each other, the Jobs, DNS, and the usual ports of the Kubernetes API
-  # (443, 6443 and 8443).
+  # If true, members can connect to any destination. If false, they can reach only each other, the Jobs, DNS,
+  # and the usual ports of the Kubernetes API (443, 6443 and 8443).
   allowExternalEgress: true
   # Additional egress rules, if `allowExternalEgress` is false.
   extraEgress: []
@@ -314,6 +315,8 @@ defrag:
 jobs:
   # Replaces the default resources.
   resources: {}
+  # Environment variables, such as `HTTPS_PROXY` for the backup store.
+  env: []
   # Labels for these Pods.
   podLabels: {}
   # Annotations for these Pods, for example to disable the sidecar of a service mesh.

@@ -174,6 +174,7 @@ export const BACKUP_VALUES: Rows = {
     'The Pods of the Jobs.',
     {
       resources: value({}, 'Replaces the default resources.', RESOURCES),
+      env: value([], 'Environment variables, such as `HTTPS_PROXY` for the backup store.'),
       podLabels: value({}, 'Labels for these Pods.', MAP),
       podAnnotations: value(
         {},

@@ -123,9 +123,9 @@ export const SECURITY_VALUES: Rows = {
     CLOSED,
   ),
   networkPolicy: section(
-    'A NetworkPolicy that closes the peer and agent ports to other Pods.',
+    'NetworkPolicies that allow the connections of the members and the Jobs, and close the peer and agent ports to other Pods.',
     {
-      enabled: value(true, 'Whether to create the NetworkPolicy.', NULLABLE),
+      enabled: value(true, 'Whether to create the NetworkPolicies.', NULLABLE),
       allowExternal: value(
         true,
         'If false, only Pods with the label `NAME-client: "true"` can reach the client port.',
@@ -136,7 +136,7 @@ export const SECURITY_VALUES: Rows = {
       extraIngress: value([], 'Additional ingress rules.'),
       allowExternalEgress: value(
         true,
-        'If false, members can reach only each other, the Jobs, DNS, and the usual ports of the Kubernetes API (443, 6443 and 8443).',
+        'If true, members can connect to any destination. If false, they can reach only each other, the Jobs, DNS, and the usual ports of the Kubernetes API (443, 6443 and 8443).',
       ),
       extraEgress: value([], 'Additional egress rules, if `allowExternalEgress` is false.'),
     },

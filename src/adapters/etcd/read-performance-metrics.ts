@@ -2,6 +2,8 @@
  * Reads etcd's performance counters. etcd acknowledges a write only after syncing it to disk, and stays leader only
  * while its heartbeats are on time.
  */
+
+import { etcdIdOfHex } from '../../model/member.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { readMetrics } from './startup-status-reader.ts';
 
@@ -26,6 +28,8 @@ export type EtcdPerformanceCounters = {
   readonly receivedSnapshots?: number;
   /** The bytes of the raft messages from each member, by ID. A member that has sent nothing is missing. */
   readonly receivedBytes?: ReadonlyMap<string, number>;
+  /** The IDs of the members to which etcd has a working raft connection. */
+  readonly activePeers?: readonly string[];
   /** The revision of the last compaction, which is 0 if there was none, and the number of keys. */
   readonly store?: { readonly compactRevision: number; readonly keys: number };
 };
@@ -36,6 +40,8 @@ export type EtcdPerformanceApi = { read(signal: AbortSignal): Promise<EtcdPerfor
 /** The response is 160 KB, and is generated from memory. */
 const METRICS_TIMEOUT_MS = 500;
 const RECEIVED = /^etcd_network_peer_received_bytes_total\{From="([0-9a-f]+)"\} (\S+)$/gm;
+
+const ACTIVE_PEER = /^etcd_network_active_peers\{.*Remote="([0-9a-f]+)".*\} 1$/gm;
 
 /** Creates a reader for the etcd with this metrics listener. */
 export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): EtcdPerformanceApi {
@@ -63,6 +69,7 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
             receivedBytes: new Map(
               [...text.matchAll(RECEIVED)].map(([, id = '', bytes]) => [id, Number(bytes)]),
             ),
+            activePeers: [...text.matchAll(ACTIVE_PEER)].flatMap(([, id = '']) => etcdIdOfHex(id) ?? []),
             // etcd reports -1 before the first compaction, which `readMetrics` skips.
             ...(keys === undefined
               ? {}

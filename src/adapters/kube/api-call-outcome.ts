@@ -62,7 +62,8 @@ export function failureOf(code: number, explanation: unknown, retryAfterMs?: num
   if (code === 410) {
     return { kind: 'gone', message };
   }
-  return code >= 400 && code < 500
+  // The API server answers a server-side apply with an unknown field or a wrong type with 500.
+  return (code >= 400 && code < 500) || message.startsWith('failed to create typed patch object')
     ? { kind: 'refused', status: code, reason, message, ...retryAfter }
     : { kind: 'unknown', why: `${message} (${code}${reason === '' ? '' : ` ${reason}`})`, ...retryAfter };
 }

@@ -27,6 +27,7 @@ import {
 import { readWal } from '../etcd/read-wal-member-identity.ts';
 import { readWalSinceSnapshot } from '../etcd/read-wal-since-snapshot.ts';
 import { openWalAppender } from '../etcd/wal-appender.ts';
+import { discardDownload, findDownload } from './downloaded-data.ts';
 import { findUnmanagedData, readUnmanagedLogEnd, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
 import {
   deletePartialSnapshots,
@@ -91,6 +92,7 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
         await deletePartialSnapshots(dataDirectoryOf(root));
         await rm(testDirectoryOf(root), { recursive: true, force: true });
       }),
+    discardDownload: () => wrapWriteErrors(root, () => discardDownload(root)),
     probeWrite: () => probeWrite(root),
     pruneQuarantine: (keep) =>
       wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.clearCache),
@@ -128,6 +130,7 @@ async function readVolume(
     const discarded = findDiscardedCopies(quarantined);
     const discardedField = discarded.length === 0 ? {} : { discarded };
     const database = await readDatabase(root, wal, marker);
+    const download = await findDownload(root);
     const isInPlace = wal.kind === 'present' && wal.place === undefined;
 
     return {
@@ -139,6 +142,7 @@ async function readVolume(
       ...database,
       ...(isInPlace && (await findInterruptedSnapshots(dataDirectoryOf(root), database.databaseIndex))),
       ...((await orIfMissing(stat(testDirectoryOf(root)), undefined)) && { hasTestData: true }),
+      ...(download && { download }),
       space: await measure(),
     };
   } catch (error) {

@@ -54,6 +54,8 @@ export type VolumeStore = {
    * @throws {VolumeUnwritableError}
    */
   deleteTemporaryFiles(): Promise<void>;
+  /** Deletes downloaded data of a restore that etcd never started on. @throws {VolumeUnwritableError} */
+  discardDownload(): Promise<void>;
   /** Writes and syncs a small file, and returns the error unless the volume is only full. Hangs if the disk does. */
   probeWrite(): Promise<string | undefined>;
   /**

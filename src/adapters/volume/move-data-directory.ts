@@ -8,7 +8,7 @@ import type { Reason } from '../../model/agent-decision-reasons.ts';
 import { MARKER_FILE } from '../../model/volume-identity-marker.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { DATA_PLACE, FETCHED_PLACE, findSeparateWal, ROOT_PLACE } from './find-unmanaged-etcd-data.ts';
+import { DATA_PLACE, findSeparateWal, ROOT_PLACE } from './find-unmanaged-etcd-data.ts';
 import { NOTE_FILE } from './list-quarantined-data.ts';
 import { readMarker } from './read-volume-identity-marker.ts';
 import { flushDirectory, writeFileDurably } from './write-file-durably.ts';
@@ -81,8 +81,6 @@ export async function restoreQuarantinedData(root: string, clock: Clock, place: 
   await rm(join(copyDirectory, MARKER_FILE), { force: true });
   // The directory remains if a user has added files to it.
   await rmdir(copyDirectory).catch(() => undefined);
-  // Delete restored files that etcd never started on. They are downloaded again if they are needed.
-  await rm(join(root, FETCHED_PLACE), { recursive: true, force: true });
 }
 
 /**

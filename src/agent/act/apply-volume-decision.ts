@@ -3,7 +3,13 @@ import {
   type DownloadOptions,
   downloadDataDirectory,
 } from '../../adapters/transfer/download-data-directory.ts';
-import { FETCHED_PLACE } from '../../adapters/volume/find-unmanaged-etcd-data.ts';
+import {
+  completeDownload,
+  discardDownload,
+  downloadPlaceOf,
+  findDownload,
+  PARTIAL_PLACE,
+} from '../../adapters/volume/downloaded-data.ts';
 import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
 import type { DecisionOf } from '../../model/agent-decision.ts';
 import { assertNever } from '../../model/assert-never.ts';
@@ -106,7 +112,7 @@ type FetchRestoredResult =
   | { readonly kind: 'no-room'; readonly why: string };
 
 /**
- * Downloads the prepared files of a restored cluster to the member's volume.
+ * Downloads the prepared files of a restored cluster to the member's volume, unless they are already there.
  * @throws Error if the download fails. The next call starts from the beginning, with the source recorded at that time.
  */
 export async function fetchRestored(
@@ -114,6 +120,14 @@ export async function fetchRestored(
   { volume, ...options }: FetchOptions,
   signal: AbortSignal,
 ): Promise<FetchRestoredResult> {
-  const why = await downloadDataDirectory(source, join(volume, FETCHED_PLACE), options, signal);
-  return why === undefined ? { kind: 'fetched', place: FETCHED_PLACE } : { kind: 'no-room', why };
+  const { listSha256 } = source;
+  if ((await findDownload(volume))?.listSha256 !== listSha256) {
+    await discardDownload(volume);
+    const why = await downloadDataDirectory(source, join(volume, PARTIAL_PLACE), options, signal);
+    if (why !== undefined) {
+      return { kind: 'no-room', why };
+    }
+    await completeDownload(volume, listSha256);
+  }
+  return { kind: 'fetched', place: downloadPlaceOf(listSha256) };
 }

@@ -22,6 +22,7 @@ import { isLogMarkedClean } from '../decide/data/wal-with-v2-entries.ts';
 import { effectiveOptionsOf, quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { mayBeMigrating, migrationOf } from '../decide/migration/join-source.ts';
+import { downloadOf } from '../decide/restore/plan-download.ts';
 import { damageOf, isDamageUndecided } from '../decide/startup/handle-failed-etcd-starts.ts';
 import { awaitsAdoption, markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
 
@@ -138,6 +139,7 @@ function initialStatus(self: Self, clock: Clock): StatusContent {
       since: now,
     },
     etcd: etcdStatusOf(undefined, self),
+    download: {},
     formation: null,
     replicas: null,
     volumeId: null,
@@ -182,6 +184,7 @@ function statusOf(
     data,
     ...(isRemoved(view, data) ? { isRemoved: true } : {}),
     generation: record?.generation ?? marker?.generation ?? before.generation,
+    download: { ...downloadOf(view), ...(view.downloadError && { error: view.downloadError }) },
     ...logOf(view),
     ...(isDamageUndecided(view, decision) ? {} : lastEntryOf(view)),
     ...dataFaultsOf(view, decision),

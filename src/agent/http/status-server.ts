@@ -2,6 +2,7 @@ import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'n
 import type { Server as SecureServer } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import type { Registry } from 'prom-client';
+import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -24,6 +25,8 @@ export type StatusServerDeps = StartedDeps & {
   readonly isReady: (signal: AbortSignal) => Promise<{ readonly ready: boolean; readonly why: string }>;
   /** Checks whether this member can connect to the peer port of another ordinal. */
   readonly canReach: (ordinal: number, signal: AbortSignal) => Promise<boolean>;
+  /** Reads the counters of the local etcd now. */
+  readonly etcdPace?: EtcdPerformanceApi;
   /** Makes the agent read the formation record in its next cycle. */
   readonly recheck: () => void;
   /** Runs the preStop hook. Concurrent calls share one verdict. */
@@ -65,6 +68,7 @@ type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
  * - `/status`: the full status as JSON. `?since=ETAG&wait=30s` waits for a change. With `&follow`, the response
  *   stays open, and has one line for each change and for each wait that has passed. It fails with 503 while the loop hangs.
  * - `/reach?ordinal=N`: whether this member can connect to member N.
+ * - `/links`: the members to which this voter's etcd is connected now.
  * - `/recheck`: makes the agent read the formation record in its next cycle. It changes nothing else.
  * - `/leave`: the preStop hook of the etcd container.
  * - `/metrics`: Prometheus metrics.
@@ -144,6 +148,7 @@ function protectedRoutesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
         return text(202, 'accepted\n');
       },
     ],
+    ['/links', async (_url, signal) => links(deps, signal)],
     ['/reach', async (url, signal) => reach(deps, url, signal)],
   ]);
 }
@@ -279,6 +284,16 @@ async function reach(deps: StatusServerDeps, url: URL, signal: AbortSignal): Pro
     return text(400, `ordinal is "${parameter}"; it must be 0 to ${ORDINAL_MAX}\n`);
   }
   return json(200, { reachable: await deps.canReach(ordinal, signal) });
+}
+
+async function links({ board, etcdPace }: StatusServerDeps, signal: AbortSignal): Promise<Reply> {
+  const { name, etcd } = board.status;
+  const { memberId, isLearner, leaderId } = etcd;
+  const connectedTo =
+    isLearner || leaderId === null ? undefined : (await etcdPace?.read(signal))?.activePeers;
+  return connectedTo === undefined
+    ? text(503, 'etcd is not a serving voter\n')
+    : json(200, { name, memberId, connectedTo });
 }
 
 function invalidWait({ searchParams }: URL): Reply {

@@ -39,6 +39,10 @@ export type LeaveDeps = VotersSurveyDeps & {
   readonly recordRemoval: (memberId: EtcdId) => Promise<void>;
   /** Returns the migration in progress. A deletion can remove the record and the permission to read it at any time. */
   readonly lastMigration?: () => MigrationRecord | undefined;
+  /** Called with the first view that has a member list. Returns whether it has waited for the other members. */
+  readonly waitForPeers?: (view: LeaveView, signal: AbortSignal) => Promise<boolean>;
+  /** Called with each answer of the Kubernetes API, before the hook acts on it. */
+  readonly onIntent?: (intent: LeaveView['intent']) => void;
   /** The Pod's termination grace period. */
   readonly graceMs: number;
 };
@@ -67,9 +71,8 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
   };
 
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * 2, POLL_MS_MAX)) {
-    const askedAtMs = deps.clock.nowMs();
-    const view = await buildLeaveView(deps, state, bounded);
-    state = { ...state, intent: view.intent, isNamespaceDeleting: view.isNamespaceDeleting === true };
+    const { view, askedAtMs } = await observeWhenPeersConnect(deps, state, bounded);
+    state = stateAfter(state, view);
     const verdict = deps.rules.decideLeave(view);
 
     if (deps.rules.isOutdated(askedAtMs, deps.clock.nowMs())) {
@@ -126,7 +129,31 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
 
 /** The state that one call of the hook keeps between observations. */
 type HookState = LeaveRequests &
-  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting'>;
+  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting'> & {
+    readonly hasCheckedPeers?: boolean;
+  };
+
+function stateAfter(
+  state: HookState,
+  { calledAtMs, intent, voters, isNamespaceDeleting }: LeaveView,
+): HookState {
+  const hasCheckedPeers = state.hasCheckedPeers || (intent.known && voters.kind === 'linearizable');
+  return { ...state, calledAtMs, intent, hasCheckedPeers, isNamespaceDeleting: isNamespaceDeleting === true };
+}
+
+async function observeWhenPeersConnect(
+  deps: LeaveDeps,
+  state: HookState,
+  signal: AbortSignal,
+): Promise<{ readonly view: LeaveView; readonly askedAtMs: number }> {
+  const askedAtMs = deps.clock.nowMs();
+  const view = await buildLeaveView(deps, state, signal);
+  const hasWaited = !state.hasCheckedPeers && (await deps.waitForPeers?.(view, signal));
+  // The search for a new leader counts from the end of the wait.
+  return hasWaited
+    ? observeWhenPeersConnect(deps, { ...stateAfter(state, view), calledAtMs: deps.clock.nowMs() }, signal)
+    : { view, askedAtMs };
+}
 
 const NOT_QUERIED = unknown('the Kubernetes API was not queried');
 
@@ -148,6 +175,7 @@ async function tryRecordRemoval(deps: LeaveDeps, memberId: EtcdId): Promise<void
 async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSignal): Promise<LeaveView> {
   // Query both in parallel, so that an unresponsive API does not make the voters' responses too old to act on.
   const pendingIntent = readDesiredState(deps, signal);
+  void pendingIntent.then(deps.onIntent);
   const migration = deps.lastMigration?.();
   const [intent, observed, namespace] = await Promise.all([
     pendingIntent,

@@ -1,5 +1,7 @@
 import * as v from 'valibot';
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
+import type { PeerLinks } from '../../model/peer-links.ts';
+import { parsePeerLinks } from '../../model/peer-links.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 
@@ -37,6 +39,8 @@ export type AgentHttp = {
   status(address: AgentAddress, signal: AbortSignal): Promise<PeerAgentReport>;
   /** Checks whether the agent at `address` can connect to the peer port of `ordinal`. */
   canReach(address: AgentAddress, ordinal: number, signal: AbortSignal): Promise<boolean>;
+  /** Returns undefined unless the agent reports the connections of a serving voter. */
+  links(address: AgentAddress, signal: AbortSignal): Promise<PeerLinks | undefined>;
 };
 
 /** An agent serves its status from memory. A slower agent counts as not responding for this observation. */
@@ -58,6 +62,13 @@ export function createAgentHttp(http: HttpClient): AgentHttp {
         return answer.kind === 'unknown' ? { kind: 'silent', late: true } : { kind: 'silent' };
       }
       return { kind: 'answers', status };
+    },
+    links: async ({ origin, ...name }, signal) => {
+      const answer = await http.send(
+        { url: `${origin}/links`, ...name, timeoutMs: REACH_TIMEOUT_MS },
+        signal,
+      );
+      return answer.kind === 'answered' ? parsePeerLinks(parseJson(answer.body)) : undefined;
     },
     canReach: async ({ origin, ...name }, ordinal, signal) => {
       const url = `${origin}/reach?ordinal=${ordinal}`;

@@ -1,6 +1,7 @@
 import { type Known, unknown } from '../../model/known-or-unknown-value.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
 import { type ClusterNames, hostOf, memberNameOf } from '../../model/member-names-and-urls.ts';
+import type { PeerLinks } from '../../model/peer-links.ts';
 import type { Sibling, SiblingAgent, SiblingPod } from '../../model/peer-pod-state.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { KubernetesClient } from '../kubernetes/kubernetes-client-interface.ts';
@@ -53,6 +54,18 @@ async function surveySibling(
     }
   }
   return { ordinal, pod, agent };
+}
+
+/** Returns the raft connections of another member. A member whose Pod is also stopping does not count. */
+export async function queryLinks(
+  deps: SiblingSurveyDeps,
+  ordinal: number,
+  signal: AbortSignal,
+): Promise<PeerLinks | undefined> {
+  const pod = await deps.api.readPod(memberNameOf(deps.names, ordinal), signal);
+  const isStaying = pod.known && pod.value.kind === 'present' && pod.value.running && !pod.value.deleting;
+  const addresses = isStaying ? addressesOf(deps, ordinal, pod) : [];
+  return (await Promise.all(addresses.map((address) => deps.agents.links(address, signal)))).find(Boolean);
 }
 
 /**

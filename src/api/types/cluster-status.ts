@@ -41,7 +41,7 @@ export interface EtcdClusterStatus {
   readonly members?: readonly MemberStatus[];
   /**
    * The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady, AuthReady,
-   * BackupReady, PredecessorFound, Superseded, CompactionNeeded, UpgradeBlocked and DataLost.
+   * BackupReady, PredecessorFound, Superseded, CompactionNeeded, QuorumConcentrated, UpgradeBlocked and DataLost.
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
@@ -108,6 +108,7 @@ export type ClusterConditionType =
   | 'PredecessorFound'
   | 'Superseded'
   | 'CompactionNeeded'
+  | 'QuorumConcentrated'
   | 'UpgradeBlocked'
   | 'DataLost';
 
@@ -181,7 +182,7 @@ export interface LoweredSetting {
 
 /** Details of a lost quorum. */
 export interface QuorumLossStatus {
-  /** Why the quorum is lost. `VolumesLost` includes volumes with damaged data. */
+  /** Why the quorum is lost. `VolumesLost` means that the data of a majority is gone or damaged. */
   readonly cause: 'MembersUnreachable' | 'VolumesLost' | 'VolumesRolledBack' | 'ScaledDown' | 'DataCopied';
   /**
    * Voting members that do not respond or have no usable data.

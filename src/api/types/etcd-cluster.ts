@@ -8,7 +8,7 @@ import type { EtcdClusterStatus } from './cluster-status.ts';
 import type { ConnectionSecretSpec } from './connection-secret-spec.ts';
 import type { EtcdOptionsSpec } from './etcd-options-spec.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
-import type { ObjectMeta, ResourceRequirements, SubdomainName } from './kubernetes.ts';
+import type { ObjectMeta, ResourceRequirements, SubdomainName, TemplateMetadata } from './kubernetes.ts';
 import type { MigrationSpec } from './migration.ts';
 import type { PodTemplateSpec } from './pod-template-spec.ts';
 import type { SecuritySpec } from './security-spec.ts';
@@ -95,6 +95,12 @@ export interface EtcdClusterSpec {
   readonly agent?: AgentSpec;
   /** etcd configuration options. */
   readonly etcd?: EtcdOptionsSpec;
+  /**
+   * Labels and annotations for every object that is generated for this cluster, including its Pods and the objects of
+   * its backups and restores. A change replaces the member Pods. An entry that you remove stays on existing PVCs and
+   * Secrets, and on the formation ConfigMap.
+   */
+  readonly commonMetadata?: TemplateMetadata;
   /** Settings for the member Pods, in addition to those that the operator sets. */
   readonly podTemplate?: PodTemplateSpec;
   /**

@@ -11,8 +11,9 @@ export interface SecuritySpec {
   /** etcd authentication and role-based access control: users, roles and permissions. */
   readonly auth?: AuthSpec;
   /**
-   * Creates a NetworkPolicy for the member Pods. Only members can reach the peer port. Only members, the operator and
-   * the cluster's restore Jobs can reach the agent API. The client and metrics ports stay open.
+   * Creates NetworkPolicies that allow the connections of the members and of the cluster's Jobs, also in a namespace
+   * that denies traffic by default. Only members can reach the peer port. Only members, the operator and the restore
+   * Jobs can reach the agent API. The client and metrics ports stay open, and Jobs can connect to any destination.
    * @default false
    */
   readonly networkPolicy?: boolean;

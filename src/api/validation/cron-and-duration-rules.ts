@@ -60,7 +60,8 @@ export function cronRules<Spec>(
     }),
     rule({
       name: `${id}-zone-exists`,
-      cel: `self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' && ${celIsKnownZone('zone.substring(1)')})`,
+      // Kubernetes 1.25 assumes an unlimited cost for a pattern that is matched against the result of a function.
+      cel: `!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') && !self.matches('=Local( |$)') && ${celIsKnownZone("self.findAll('[^= ]+', 2)[1]")})`,
       isSatisfied: (line) => (/=([^ ]+)/.exec(line)?.slice(1) ?? []).every(isKnownZone),
       message: `CRON_TZ in ${name} must be ${ZONE_ADVICE}: correct the time zone`,
     }),

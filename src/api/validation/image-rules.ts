@@ -52,7 +52,7 @@ export const IMAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'image-of-the-version',
     field: 'spec',
-    cel: `!has(self.image) || !${celMatches('self.image', VERSION_TAG)} || ${celVersionIn(`self.image.find(${celString(VERSION_TAG.source)})`)} == ${celVersionIn(celIfSet('self.version', 'self.version', celString(DEFAULT_ETCD_VERSION)))}`,
+    cel: `!has(self.image) || !${celMatches('self.image', VERSION_TAG)} || ${celIfSet('self.version', celTagIs(`self.version.find(${celString(VERSION.source)})`), celTagIs(celString(DEFAULT_ETCD_VERSION)))}`,
     isSatisfied: ({ spec: { image, version = DEFAULT_ETCD_VERSION } }) =>
       image === undefined || matchesVersion(image, version),
     message:
@@ -66,6 +66,9 @@ function matchesVersion(image: string, version: string): boolean {
   return tag === undefined || VERSION.exec(tag)?.[0] === VERSION.exec(version)?.[0];
 }
 
-function celVersionIn(path: string): string {
-  return `${path}.find(${celString(VERSION.source)})`;
+/** Compares positions, because Kubernetes 1.25 assumes an unlimited cost for comparing the results of two functions. */
+function celTagIs(version: string): string {
+  const tag = `self.image.find(${celString(`:v?${VERSION.source}`)})`;
+  const start = `self.image.indexOf(${tag})`;
+  return `self.image.indexOf(${version}, ${start}) + ${version}.size() == ${start} + ${tag}.size()`;
 }

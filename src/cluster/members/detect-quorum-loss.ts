@@ -9,7 +9,7 @@ import type { Survivor } from '../../model/surviving-member.ts';
 import { isNoQuorumReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { findCondition } from '../status-conditions.ts';
-import { generationOf } from './cluster-formation-state.ts';
+import { generationOf, migrationOfCluster } from './cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from './last-known-member-list.ts';
 import {
   freshStatus,
@@ -157,3 +157,35 @@ export function logEndOf(entry: AgentStatus['lastEntry']): LogEnd | undefined {
   const [term, index] = [raftNumber(entry.term), raftNumber(entry.index)];
   return term === undefined || index === undefined ? undefined : { term, index };
 }
+
+/** Returns a clause if the agent of this member reports that its data is gone. */
+export function describeLostData(observed: ObservedCluster, name: string): string | undefined {
+  const pod = observed.pods.find((each) => each.name === name);
+  const status = freshStatus(observed, pod);
+  if (status?.damage !== undefined) {
+    const { lastEntry: last } = status;
+    return `data is damaged${last && 'index' in last ? `, with a WAL up to entry ${last.index}` : ''}: ${status.damage}`;
+  }
+  return status?.data === null && !status.hasData && status.isEmpty !== false ? 'volume is empty' : undefined;
+}
+
+/**
+ * Returns whether too few voters can still have usable data to form a quorum. A member that does not respond may have
+ * all of its data, and a recovery would discard its newest writes.
+ */
+export function isMajorityDataGone(observed: ObservedCluster): boolean {
+  const { members, source } = membershipOf(observed);
+  const voters = source === 'none' ? observed.pods : members.filter(mayHaveVoted);
+  const unusable = survivorsOf(observed).filter(
+    (each) => each.isCopy || each.isDisputed || each.rolledBackFrom !== undefined,
+  );
+  const remaining = voters.filter(
+    ({ name }) =>
+      describeLostData(observed, name) === undefined && unusable.every((each) => each.name !== name),
+  );
+  return remaining.length < quorumOf(voters.length) || migrationOfCluster(observed)?.lost !== undefined;
+}
+
+/** The advice if the data of a majority is not known to be gone. */
+export const QUORUM_CAN_RETURN =
+  'A majority may still have its data, so no write is lost if these members can run and connect again. If their volumes are permanently lost, see docs/how-to/disaster-recovery.md.';

@@ -95,6 +95,3 @@ export function hasQuorum(observed: ObservedCluster): boolean {
   const voters = membershipOf(observed).members.filter(mayVote).length;
   return observed.pods.filter((pod) => isHealthyVoter(observed, pod)).length >= quorumOf(voters);
 }
-
-/** With fewer voters, the cluster cannot accept writes while one of them restarts. */
-export const FAULT_TOLERANT_VOTERS_MIN = 3;

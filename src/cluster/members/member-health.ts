@@ -87,11 +87,13 @@ export function isAnyMemberServing(observed: ObservedCluster, byKubelet: typeof 
 /**
  * Returns whether the agent has no data of the formed cluster and cannot get any yet. Agent reports and record updates
  * arrive in any order, so a report of an empty volume does not count if it dates from before the cluster was formed or
- * from when the member began to join.
+ * before the member was listed.
  */
 export function waitsWithoutData(observed: ObservedCluster, status: AgentStatus): boolean {
-  const { etcd, hasData, formation, generation, decision } = status;
+  const { etcd, hasData, formation, generation, decision, members } = status;
   return (
+    (members.length === 0 ||
+      members.some(({ name, peerUrl }) => name === status.name || peerUrl === status.peerUrl)) &&
     etcd.state === 'at-gate' &&
     !hasData &&
     formation === 'Formed' &&
@@ -158,6 +160,9 @@ export function isHealthyVoter(observed: ObservedCluster, pod: ObservedPod): boo
 
 /** Returns why a Pod's member is not a healthy voter, as a clause or a reason. */
 export function whyUnhealthy(observed: ObservedCluster, pod: ObservedPod): string {
+  if (pod.isNodeLost) {
+    return `node ${pod.nodeName} is not responding`;
+  }
   if (pod.deleting) {
     return 'Pod is being deleted';
   }

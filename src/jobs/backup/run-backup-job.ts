@@ -207,8 +207,8 @@ async function beginRun(
     metadata: {
       name,
       namespace,
-      labels: { [SCHEDULE_LABEL]: backup.name },
-      annotations: { [JOB_ANNOTATION]: job },
+      labels: { ...schedule.runMetadata?.labels, [SCHEDULE_LABEL]: backup.name },
+      annotations: { ...schedule.runMetadata?.annotations, [JOB_ANNOTATION]: job },
       ownerReferences: [
         { apiVersion: ETCD_BACKUP.apiVersion, kind: ETCD_BACKUP.kind, name: backup.name, uid: backup.uid },
       ],

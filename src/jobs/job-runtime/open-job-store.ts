@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { openStore } from '../../adapters/backup-store/open-store.ts';
 import { rateLimitedStore } from '../../adapters/backup-store/rate-limited-store.ts';
 import type { StoreSettings } from '../../adapters/backup-store/store-settings.ts';
+import type { BackupStore } from '../../api/types/backup-store.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
   BACKUPS_PATH,
@@ -28,12 +29,29 @@ export async function openJobStore(
   secrets = readSecrets(config.secrets),
 ): Promise<OpenedStore> {
   const key = config.isEncrypted ? encryptionKeyOf(secrets) : undefined;
+  Object.assign(process.env, proxyExceptionFor(config.store, process.env));
   const store = await openStore(storeSettingsOf(config.store, secrets));
   return {
     store: config.bytesPerSecond === undefined ? store : rateLimitedStore(store, config.bytesPerSecond),
     key,
     [Symbol.asyncDispose]: () => store.close(),
   };
+}
+
+/**
+ * Returns the variables that make every store client bypass the proxy for a Service of this Kubernetes cluster.
+ * Platforms inject a `NO_PROXY` without the cluster domain, and no proxy can resolve such a name.
+ */
+export function proxyExceptionFor(
+  { s3, gcs, azure }: Omit<BackupStore, 'local'>,
+  environment: NodeJS.ProcessEnv,
+): NodeJS.ProcessEnv {
+  const host = URL.parse((s3 ?? gcs ?? azure)?.endpoint ?? '')?.hostname ?? '';
+  const exceptions = (environment['no_proxy'] || environment['NO_PROXY'] || '').split(',').filter(Boolean);
+  const value = [...new Set([...exceptions, host])].join(',');
+  return /^[\w-]+$|\.svc(\.|$)/.test(host) && !exceptions.includes('*')
+    ? { NO_PROXY: value, no_proxy: value }
+    : {};
 }
 
 class SecretMissingError extends Error {

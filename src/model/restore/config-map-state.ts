@@ -9,6 +9,7 @@ import {
   parseFormationData,
 } from '../formation-config-map.ts';
 import { type FenceRecord, formatFenceRecord, HOLD_KEY } from '../recovery-fencing-record.ts';
+import { DELIVERY_KEY, formatDelivery } from '../restore-delivery-record.ts';
 import {
   formatRestoreRecord,
   parseRestoreRecord,
@@ -40,11 +41,13 @@ export function readStoredState(data: ConfigMapData): StoredState | Invalid {
 
 /** Returns the data after `change`. Agents of every release read the keys `restore`, `return` and `hold`. */
 export function applyStateChange(data: ConfigMapData, change: StateChange): ConfigMapData {
-  const { [HOLD_KEY]: _derived, ...rest } = data;
+  const { [HOLD_KEY]: _hold, [DELIVERY_KEY]: _delivery, ...rest } = data;
   const { restores, formation, source, dataReturn } = change;
   const hold = holdOf(restores.active);
+  const { delivery, cutover } = restores.active ?? {};
   return {
     ...rest,
+    ...(delivery && !cutover && { [DELIVERY_KEY]: formatDelivery(delivery) }),
     [RESTORES_KEY]: formatRestoreRecord(restores),
     ...(formation === undefined ? {} : { record: formatFormationRecord(formation, data['record']) }),
     ...(source === undefined ? {} : { [RESTORE_KEY]: formatRestoredDataLocation(source) }),

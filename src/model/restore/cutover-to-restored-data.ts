@@ -114,7 +114,7 @@ function continueOffering(running: Running, job: ServingJob): RestoreAction {
   const stopping = membersToStop(running).map(({ name }) => name);
   return stopping.length > 0
     ? wait('MembersStop', `Waiting for ${stopping.join(', ')} to stop etcd and quarantine the old data.`)
-    : wait('Seeding', 'Waiting for the first member to download the restored data.');
+    : wait('Seeding', 'Waiting for the first member to start on the restored data.');
 }
 
 /** The seed has sealed the record. Only a cluster ID that this restore produced counts as its commit. */

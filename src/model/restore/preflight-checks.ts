@@ -69,7 +69,11 @@ export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Ob
 }
 
 /** The old data stays on each volume, so the restored data must fit in addition to it. */
-export function checkSpace({ name, members, quorum }: ClusterFacts, bytes: number): Objection | undefined {
+export function checkSpace(
+  { name, members, quorum }: ClusterFacts,
+  bytes: number,
+  recipient?: string,
+): Objection | undefined {
   // There are no reports yet if the operator or the members have just started. The Pods of lost nodes stop being ready
   // within a minute.
   const mayReport = quorum === 'unclear' || members.some(({ runs }) => runs === 'unknown');
@@ -77,7 +81,8 @@ export function checkSpace({ name, members, quorum }: ClusterFacts, bytes: numbe
     const message = `Waiting for the agents of ${name} to report their free disk space.`;
     return { reason: 'AgentsNotReady', message };
   }
-  const short = members.filter(({ spareBytes }) => spareBytes !== undefined && spareBytes < bytes);
+  // The recipient of the download has passed this check, and the download now uses that space.
+  const short = members.filter((member) => member.name !== recipient && (member.spareBytes ?? bytes) < bytes);
   const missing = Math.max(...short.map(({ spareBytes = 0 }) => bytes - spareBytes));
   return short.length === 0
     ? undefined

@@ -20,6 +20,8 @@ export const RESTORE_REASONS = [
   'PodWaits',
   'Downloading',
   'RestoreLacksRoom',
+  'Delivering',
+  'ObjectRefused',
   'BackingUp',
   'FormationBlocked',
   'Seeding',

@@ -27,6 +27,7 @@ import {
   type ServingJob,
   withServingJob,
 } from './cutover-to-restored-data.ts';
+import { awaitDelivery } from './deliver-restored-data.ts';
 import { migrateLegacyRestoreState } from './migrate-legacy-restore-state.ts';
 import { checkLateSurvivors, planFencing } from './plan-member-fencing.ts';
 import { checkAgents, checkQuorumLoss, checkSpace, type Objection } from './preflight-checks.ts';
@@ -90,7 +91,7 @@ function checkFormation(running: Running): RestoreAction | undefined {
       });
 }
 
-// The states Preparing and BackingUp: a Job builds and verifies the data while the cluster keeps its own.
+// The states Preparing and BackingUp: a Job builds the data and the seed downloads it, while the cluster keeps its own.
 
 function planPreparing(running: Running): RestoreAction {
   const { request, cluster } = running;
@@ -114,6 +115,12 @@ function cutOverIfSafe(running: Running, request: RestoreRequest, job: ServingJo
       ? abort(running, objection)
       : { kind: 'wait', progress: objection };
   }
+
+  const delivering = awaitDelivery(running, job);
+  if (delivering !== undefined) {
+    return delivering;
+  }
+
   if (active.isDryRun) {
     const message = `${job.summary} All checks passed. Nothing was changed, because dryRun is set.`;
     return finish(running, 'DryRun', { reason: 'DryRun', message }, job.data);
@@ -141,6 +148,6 @@ function objectionToCutover(
     checkQuorumLoss(request, cluster) ??
     checkLateSurvivors(running) ??
     checkAgents(request, cluster) ??
-    checkSpace(cluster, job.data.bytes)
+    checkSpace(cluster, job.data.bytes, active.delivery?.to)
   );
 }

@@ -1,5 +1,6 @@
 /** The input and the output of the restore state machine. The operator and the playground both provide these facts. */
 
+import type { AgentStatus } from '../agent-status.ts';
 import type { FormationRecord } from '../cluster-formation-record.ts';
 import type { EtcdId } from '../member.ts';
 import type { Problem } from '../problem-reason-and-message.ts';
@@ -59,6 +60,8 @@ export type MemberFacts = {
   readonly canRestore: boolean;
   /** The free disk space, less what etcd needs to run. Undefined if the agent does not report it. */
   readonly spareBytes: number | undefined;
+  /** Undefined unless the agent has reported that it can download restored data before the cutover. */
+  readonly received?: AgentStatus['download'];
 };
 
 export type ClusterFacts = {

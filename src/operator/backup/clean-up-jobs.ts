@@ -19,7 +19,13 @@ type Cleanup =
 const GRACE_MS = 15_000;
 
 export function planCleanup(pod: CachedJobPod, kubernetesMinor: number, nowMs: number): Cleanup {
-  const { job, exit, phase, isDeleted, hasWorkVolume } = pod;
+  const { job, exit, phase, isDeleted, hasWorkVolume, endsByMs } = pod;
+  if (job !== undefined && endsByMs !== undefined && phase !== 'Failed' && phase !== 'Succeeded') {
+    // A Pod on a dead node never terminates. Its Job neither replaces it nor ends, and blocks its schedule.
+    const leftMs = endsByMs + GRACE_MS - nowMs;
+    return leftMs > 0 ? { kind: 'wait', afterMs: leftMs } : { kind: 'delete-job' };
+  }
+
   // An ordinary sidecar keeps the Pod running after the main container has exited.
   const isHeldBySidecar = exit !== undefined && phase === 'Running';
   const isPermanent =
@@ -58,7 +64,7 @@ export async function finishJob(
       exitCode: exit?.code,
       why: (exit?.problem ?? pod.obstacle)?.message,
     };
-    deps.logger.info(facts, `deleted the ${type.kind} of a finished task`);
+    deps.logger.info(facts, `deleted the ${type.kind} of a task that has exited or whose node is dead`);
   }
   return { kind: 'done' };
 }

@@ -42,6 +42,7 @@ export function clusterToBackUp(
         parent: parentOf(record.restores, record.record.clusterId),
         createdAtMs: Date.parse(cluster.metadata.creationTimestamp ?? '') || 0,
         isHibernated: statefulSet.replicas === 0,
+        commonMetadata: cluster.spec.commonMetadata,
         jobPodTemplate: cluster.spec.jobPodTemplate,
         version,
         tls: statefulSet.tls,

@@ -13,7 +13,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { BackupScheduleCache } from '../cluster/observe/backup-schedule-cache.ts';
 import type { Warnings } from '../cluster/observe/read-warning-events.ts';
-import type { AppliedObjects, VersionMark } from '../objects/skip-unchanged-applies.ts';
+import type { AppliedObjects, VersionMark } from '../objects/applied-objects.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './parse-jobs-and-deployments.ts';
 
 export type BackupOptions = {

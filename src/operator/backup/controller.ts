@@ -5,20 +5,23 @@ import { createReflector, type Reflector } from '../../adapters/controller-runti
 import { createWorkQueue, type WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { POD, type ResourceType } from '../../adapters/kube/resource-type.ts';
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type ControllerOptions, splitKey } from '../cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../cluster/observe/read-warning-events.ts';
+import { AppliedObjects } from '../objects/applied-objects.ts';
 import { CronSpread } from '../objects/cron-spread.ts';
-import { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
+import { LastingErrors } from '../objects/lasting-errors.ts';
 import { finishJob } from './clean-up-jobs.ts';
-import type { BackupOptions, Workloads } from './controller-dependencies.ts';
-import { ownerCheckingWriter } from './owned-objects.ts';
+import type { BackupDeps, BackupOptions, Workloads } from './controller-dependencies.ts';
+import { writeStatus } from './controller-dependencies.ts';
 import { readDeployment, readJob, readJobPod } from './parse-jobs-and-deployments.ts';
+import { planReport } from './plan-one-time-backup.ts';
 import { reconcileOneTimeBackup } from './reconcile-one-time-backup.ts';
-import { reconcileSchedule, type ScheduleCache } from './reconcile-schedule.ts';
+import { nowMsOf, reconcileSchedule, type ScheduleCache } from './reconcile-schedule.ts';
 
 type BackupController = {
   /** Reconciles the schedules and the unfinished backups of the cluster `namespace/name`. */
@@ -85,7 +88,8 @@ export function createBackupController(options: BackupOptions & ControllerOption
     };
     // If the backup is deleted meanwhile, this reconcile records its state again.
     const forgetIfGone = (): void => (backups.get(key)?.uid === backup.uid ? undefined : forget(backup));
-    return reconcile(backup, workloads, signal).finally(forgetIfGone);
+    const report = (problem: BackupProblem) => reportLastingError(deps, backup, problem, signal);
+    return deps.errors.watch(backup.uid, reconcile(backup, workloads, signal), report).finally(forgetIfGone);
   };
   const common = { workers: WORKERS, clock, random, onNotification: options.onQueueNotification };
   const queue = createWorkQueue({ ...common, work });
@@ -112,10 +116,11 @@ export function createBackupController(options: BackupOptions & ControllerOption
 
 /** Creates the reconcile function, and the state that is cached for each backup between reconciles. */
 function createReconciler(options: BackupOptions, spread: CronSpread) {
-  const { reader, writer, clock, schedules } = options;
+  const { reader, clock, schedules } = options;
   const deps = {
     ...options,
-    applied: new AppliedObjects(ownerCheckingWriter(reader, writer)),
+    applied: new AppliedObjects(options),
+    errors: new LastingErrors(clock),
     warnings: new Warnings(reader, clock),
   };
   const scheduleCaches = new Map<string, ScheduleCache>();
@@ -123,6 +128,7 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
   const forget = (backup: CachedBackup): void => {
     schedules.forget(clusterKeyOf(backup), backup.name);
     deps.applied.forget(backup.uid);
+    deps.errors.forget(backup.uid);
     deps.warnings.forget(backup.uid);
     scheduleCaches.delete(backup.uid);
   };
@@ -155,6 +161,20 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
   };
 
   return { deps, forget, reconcile };
+}
+
+/** The result of a finished backup stays as it is. */
+async function reportLastingError(
+  deps: BackupDeps,
+  backup: CachedBackup,
+  problem: BackupProblem,
+  signal: AbortSignal,
+): Promise<void> {
+  const { phase = 'Pending' } = backup.status;
+  const plan = planReport({ ...backup, nowMs: nowMsOf(deps) }, backup.isSchedule ? 'Failed' : phase, problem);
+  if (plan.kind === 'report' && (backup.isSchedule || phase === 'Pending')) {
+    await writeStatus(deps, backup, plan.status, signal);
+  }
 }
 
 function validScheduleOf({ spec: { schedule, timeZone }, invalid }: CachedBackup) {

@@ -12,6 +12,8 @@ import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import { SAFETY_BACKUP_ANNOTATION } from '../../resources/backup/backup-job-config.ts';
 import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
+import { withCommonMetadata } from '../../resources/object-metadata.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type SafetyBackupStatus, safetyBackupStatusOf } from './safety-backup-status.ts';
@@ -19,6 +21,7 @@ import { type SafetyBackupStatus, safetyBackupStatusOf } from './safety-backup-s
 type SafetyBackupDeps = {
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;
   readonly records: Pick<RecordClient, 'create'>;
+  readonly observed?: Pick<ObservedCluster, 'cluster'>;
 };
 
 type SafetyBackupRequest = {
@@ -44,7 +47,7 @@ const BACKUPS_PER_PAGE = 500;
 
 /** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
 export async function ensureSafetyBackup(
-  { reader, records }: SafetyBackupDeps,
+  { reader, records, observed }: SafetyBackupDeps,
   { namespace, cluster, operationId, templateName, isBeforeRestore, nowMs }: SafetyBackupRequest,
   signal: AbortSignal,
 ): Promise<SafetyBackupStatus | undefined> {
@@ -67,11 +70,14 @@ export async function ensureSafetyBackup(
   const object: CustomObject<EtcdBackup> = {
     apiVersion,
     kind,
-    metadata: {
-      name,
-      namespace,
-      annotations: { [SAFETY_BACKUP_ANNOTATION]: isBeforeRestore ? 'Restore' : 'Other' },
-    },
+    metadata: withCommonMetadata(
+      {
+        name,
+        namespace,
+        annotations: { [SAFETY_BACKUP_ANNOTATION]: isBeforeRestore ? 'Restore' : 'Other' },
+      },
+      observed?.cluster.spec.commonMetadata,
+    ),
     spec: oneOffBackupSpec(template, cluster),
   };
   const created = await records.create(ETCD_BACKUP, object, signal);
@@ -104,6 +110,16 @@ async function findTemplate(
       return statusAfterFailure(found);
     }
     const backup = readBackup(found.value);
+    if (backup.isCarriedOut) {
+      // Admission does not check the author of the record of a run, so a schedule stands in for it.
+      return findTemplate(reader, { namespace, cluster, templateName: undefined }, signal).then(
+        (schedule) =>
+          schedule ?? {
+            kind: 'given-up',
+            why: `EtcdBackup ${templateName} only records a run; name its schedule instead`,
+          },
+      );
+    }
     return backup.invalid === undefined
       ? backup
       : { kind: 'given-up', why: `EtcdBackup ${templateName} cannot be used: ${backup.invalid}` };

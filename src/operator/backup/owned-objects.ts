@@ -4,53 +4,17 @@ import { failureText, isNamespaceTerminating, valueOrRetry } from '../../adapter
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
+import type { BackupStore } from '../../api/types/backup-store.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
-import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
-import { MANAGED_BY } from '../../resources/labels.ts';
+import { appliedKindOf, CLAIM, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { isNameTaken } from '../objects/applied-objects.ts';
 import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
 
-const WORKLOADS = [JOB, CRON_JOB, DEPLOYMENT];
-
-/** Returns a writer that refuses to take over a Job, a CronJob or a Deployment of another owner. */
-export function ownerCheckingWriter(
-  reader: Pick<ObjectReader, 'read'>,
-  writer: Pick<ObjectWriter, 'apply'>,
-): Pick<ObjectWriter, 'apply'> {
-  return {
-    apply: async (type, object, signal) => {
-      const { name, namespace, ownerReferences: [owner] = [] } = object.metadata;
-      const found = WORKLOADS.includes(type)
-        ? await reader.read(type, { name, namespace }, signal)
-        : undefined;
-      if (found === undefined || found.kind === 'not-found') {
-        return writer.apply(type, object, signal);
-      }
-      if (found.kind !== 'done') {
-        return found;
-      }
-
-      const { labels = {}, ownerReferences = [] } = found.value.metadata;
-      // A backup tool or an orphaning deletion removes the owner reference, but not the labels.
-      const isOwn =
-        labels['app.kubernetes.io/managed-by'] === MANAGED_BY &&
-        ownerReferences.every((each) => each.kind === owner?.kind && each.name === owner.name);
-      return isOwn
-        ? writer.apply(type, object, signal)
-        : {
-            kind: 'conflict',
-            reason: 'NameTaken',
-            message:
-              'an object with this name belongs to another owner; rename that object or this EtcdBackup',
-          };
-    },
-  };
-}
-
 /** Applies every object that is missing or has changed. Returns the first failure. */
-export async function applyOwned(
+export async function applyBackupObjects(
   { applied, childOf }: BackupDeps,
   { uid, namespace }: CachedBackup,
   objects: readonly AppliedObject[],
@@ -61,6 +25,10 @@ export async function applyOwned(
   for (const object of objects) {
     const { kind } = object;
     const { name } = object.metadata;
+    // A RoleBinding or a Pod would use the ServiceAccount or the Role of the other owner.
+    if (problem?.reason === 'NameTaken') {
+      break;
+    }
     if (
       kind === JOB.kind &&
       (problem !== undefined || jobs.some((job) => job.name === name && job.ownerUid === uid))
@@ -73,8 +41,7 @@ export async function applyOwned(
     const outcome = await applied.apply(uid, object, live, signal);
     // The EtcdBackup is about to be deleted with a terminating namespace.
     if (outcome.kind !== 'done' && !isNamespaceTerminating(outcome)) {
-      const reason =
-        outcome.kind === 'conflict' && outcome.reason === 'NameTaken' ? 'NameTaken' : 'ObjectRefused';
+      const reason = isNameTaken(outcome) ? 'NameTaken' : 'ObjectRefused';
       problem ??= {
         reason,
         message: `Failed to apply the ${kind} ${name}: ${sentenceOf(failureText(outcome))}`,
@@ -102,4 +69,19 @@ export async function removeOwnedObject(
       propagation: 'Background',
     });
   }
+}
+
+/** Returns the PVC of a local store if only one node at a time can mount it. */
+export async function findSingleNodeClaim(
+  reader: Pick<ObjectReader, 'read'>,
+  namespace: string,
+  store: BackupStore | undefined,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const name = store?.local?.claimName;
+  const claim =
+    name === undefined
+      ? undefined
+      : valueOrRetry(`PVC ${name}`, await reader.read(CLAIM, { namespace, name }, signal));
+  return claim?.spec?.accessModes?.some((mode) => mode.endsWith('Many')) === false ? name : undefined;
 }

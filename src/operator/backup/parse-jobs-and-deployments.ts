@@ -15,7 +15,7 @@ import { CHECKED_ANNOTATION } from '../../resources/backup/schedule-workloads.ts
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
 import { findPodProblem } from '../../resources/read/why-pod-is-not-running.ts';
-import { type VersionMark, versionMarkOf } from '../objects/skip-unchanged-applies.ts';
+import { type VersionMark, versionMarkOf } from '../objects/applied-objects.ts';
 
 type CachedObject = {
   readonly namespace: string;
@@ -45,6 +45,8 @@ export type CachedJobPod = CachedObject & {
   readonly job: { readonly name: string; readonly uid: string } | undefined;
   readonly phase: string;
   readonly isDeleted: boolean;
+  /** When the grace period of a deleted Pod ends. */
+  readonly endsByMs?: number;
   /** Why Kubernetes cannot run the Pod, according to its status. */
   readonly obstacle: Problem | undefined;
   readonly exit: Exit | undefined;
@@ -112,6 +114,7 @@ export function readJobPod(object: LiveObject<Pod>): CachedJobPod {
     instance: labels['app.kubernetes.io/instance'] ?? '',
     phase: status?.phase ?? 'Pending',
     isDeleted: deletionTimestamp !== undefined,
+    ...(deletionTimestamp && { endsByMs: Date.parse(deletionTimestamp) }),
     obstacle: status == null ? undefined : findPodProblem(status),
     exit: exitOf(main?.state),
     lastExit: exitOf(main?.lastState),

@@ -7,7 +7,7 @@ import { deleteOrRetry } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { POLL, writeStatus } from './controller-dependencies.ts';
 import { failedAttemptOf, jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
-import { applyOwned } from './owned-objects.ts';
+import { applyBackupObjects, findSingleNodeClaim } from './owned-objects.ts';
 import { planBackup, planReport } from './plan-one-time-backup.ts';
 import { nowMsOf } from './reconcile-schedule.ts';
 
@@ -33,9 +33,10 @@ export async function reconcileOneTimeBackup(
   const cluster = deps.clusterOf(`${namespace}/${spec.clusterName}`);
   let plan = planBackup({ ...backup, nowMs, job, problem, cluster });
   if (plan.kind === 'start') {
-    const resolved = { backup, cluster: plan.cluster, settings: deps.settings };
+    const singleNodeClaim = await findSingleNodeClaim(deps.reader, namespace, spec, signal);
+    const resolved = { backup, cluster: plan.cluster, singleNodeClaim, settings: deps.settings };
     const objects = [...backupRbacObjects(resolved), backupJob(resolved)];
-    const rejection = await applyOwned(deps, backup, objects, workloads, signal);
+    const rejection = await applyBackupObjects(deps, backup, objects, workloads, signal);
     plan =
       rejection === undefined ? { kind: 'wait' } : planReport({ ...backup, nowMs }, 'Pending', rejection);
   }

@@ -32,7 +32,7 @@ import {
   jobProblem,
   stuckObjects,
 } from './diagnose-stuck-backup-pods.ts';
-import { applyOwned, removeOwnedObject } from './owned-objects.ts';
+import { applyBackupObjects, findSingleNodeClaim, removeOwnedObject } from './owned-objects.ts';
 import type { CachedJob } from './parse-jobs-and-deployments.ts';
 import { clusterMissing } from './plan-one-time-backup.ts';
 import {
@@ -119,12 +119,13 @@ async function applyAndCheckHealth(
     cache.desired = undefined;
     // A restore may need the ServiceAccount of the schedule before the cluster exists.
     return (
-      (await applyOwned(deps, backup, backupRbacObjects({ backup }), workloads, signal)) ??
+      (await applyBackupObjects(deps, backup, backupRbacObjects({ backup }), workloads, signal)) ??
       clusterMissing(backup.spec)
     );
   }
 
-  const resolved = { backup, cluster, settings: deps.settings };
+  const singleNodeClaim = await findSingleNodeClaim(deps.reader, backup.namespace, backup.spec, signal);
+  const resolved = { backup, cluster, singleNodeClaim, settings: deps.settings };
   const objects = objectsOf(resolved, backup.spec.schedule);
   const digest = createHash('sha256').update(JSON.stringify(objects)).digest('base64');
   if (cache.desired?.digest !== digest) {
@@ -140,7 +141,7 @@ async function applyAndCheckHealth(
   const desiredCheck = needsCheck ? checkJob(resolved) : undefined;
   const check = await currentCheck(deps, desiredCheck, backup, workloads, signal);
   const desired = desiredCheck === undefined ? objects : [...objects, desiredCheck];
-  const rejection = await applyOwned(deps, backup, desired, workloads, signal);
+  const rejection = await applyBackupObjects(deps, backup, desired, workloads, signal);
 
   if (isPaused(resolved)) {
     return rejection;

@@ -4,13 +4,16 @@ import type { WorkResult } from '../../adapters/controller-runtime/queue/work-qu
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import { quorumStartupDeadlineMs } from '../../cluster/members/detect-quorum-loss.ts';
 import { readinessDoubtedUntilMs } from '../../cluster/members/member-health.ts';
+import { withNodeFacts } from '../../cluster/members/member-nodes.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { memberHostOf, objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import { isPlain } from '../../resources/tls-mode.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import type { LastingErrors } from '../objects/lasting-errors.ts';
 import type { OperatorClientCertificates } from '../tls/operator-client-certificates.ts';
 import type { AgentStatusPoller, FollowedPod } from './observe/agent-status-poller.ts';
 import { splitKey } from './observe/kubernetes-object-caches.ts';
@@ -37,6 +40,7 @@ export type ReconcileDeps = ObserveDeps &
   Omit<ApplyClusterPlanDeps, 'announce'> & {
     readonly agents: AgentStatusPoller;
     readonly clusterUids: ClusterUidTracker;
+    readonly errors: LastingErrors;
     readonly warnings: Warnings;
     readonly report: ClusterReportDeps;
     readonly logger: Logger;
@@ -84,10 +88,13 @@ async function reconcileSpec(
   const plan = planCluster(observed, unbuildable);
 
   const announce = announcerOf(deps, observed);
-  const outcome: ClusterPlanOutcome =
+  const outcome = await withLastingError(
+    deps,
+    key,
     plan.blocked === undefined
-      ? await applyClusterPlan({ ...deps, announce }, observed, plan, signal)
-      : await renewCertificatesOnly(deps, observed, plan, signal);
+      ? applyClusterPlan({ ...deps, announce }, observed, plan, signal)
+      : renewCertificatesOnly(deps, observed, plan, signal),
+  );
   if (plan.blocked === undefined) {
     deps.upgrades.finishReconcile(observeCluster(deps, key) ?? observed, outcome.upgrade);
   } else {
@@ -98,7 +105,8 @@ async function reconcileSpec(
   const suspects = findStuckObjects(observed);
   const lookup = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
   // Observe again, because the reconcile may have changed objects.
-  const after = observeCluster(deps, key) ?? observed;
+  const latest = observeCluster(deps, key) ?? observed;
+  const after = { ...latest, pods: await withNodeFacts(deps.reader, latest, latest.nodes, signal) };
   if (!isSameGeneration(after, observed)) {
     // The spec changed, or the cluster was replaced, while the previous spec was being applied. The status must not
     // claim that the new spec was applied.
@@ -117,6 +125,25 @@ async function reconcileSpec(
     [suspects.nextAtMs, ...deadlinesOf(after, reconciled, outcome)],
   );
   return workResultOf(deps, key, outcome, delayMs);
+}
+
+/** Gives a failure that persists a problem for the status, whatever its cause. */
+async function withLastingError(
+  { errors, logger }: ReconcileDeps,
+  key: string,
+  steps: Promise<ClusterPlanOutcome>,
+): Promise<ClusterPlanOutcome> {
+  const outcome = await steps.catch((err: unknown): ClusterPlanOutcome => {
+    logger.warn({ cluster: key, err }, 'a reconcile step threw an error');
+    return { step: 'reconcile', end: { kind: 'failed', why: errorText(err) } };
+  });
+  const { end } = outcome;
+  if (end.kind !== 'failed') {
+    errors.forget(key);
+    return outcome;
+  }
+  const problem = errors.record(key, end.why);
+  return problem === undefined ? outcome : { ...outcome, end: { problem, ...end } };
 }
 
 type Timers = readonly (number | undefined)[];
@@ -171,11 +198,15 @@ async function reconcileDeletion(
 ): Promise<WorkResult> {
   const announce = announcerOf(deps, observed);
   deps.upgrades.forget(observed.key);
-  const ended = await tearDownCluster({ ...deps, observed, announce }, signal);
+  const ended = await withLastingError(
+    deps,
+    observed.key,
+    tearDownCluster({ ...deps, observed, announce }, signal),
+  );
   // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
   // cluster, even if the update has the old UID (Kubernetes 1.34).
   if (ended.end.kind !== 'continue' && ended.step !== LAST_STEP) {
-    const pending = ended.end.kind === 'wait' ? ended.end.awaited : undefined;
+    const pending = ended.end.kind === 'wait' ? ended.end.awaited : ended.end.problem;
     const reconciled = { ...planCluster(observed), ...(pending && { blocked: pending, problem: pending }) };
     await reportClusterState(deps.report, observed, reconciled, signal);
   }
@@ -231,6 +262,7 @@ function forget(deps: ReconcileDeps, key: string): void {
   const [namespace = '', name] = splitKey(key);
   deps.agents.follow(key, []);
   deps.applied.forget(key);
+  deps.errors.forget(key);
   deps.uncachedWrites.forget(key);
   deps.upgrades.forget(key);
   deps.certificates.identities.forget(key);

@@ -3,6 +3,7 @@ import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.t
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
+import { withCommonMetadata } from '../../resources/object-metadata.ts';
 import { alternateSecretName } from '../../resources/object-names.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { isOwnedByOtherCluster, ownerUidOf } from './ownership.ts';
@@ -123,14 +124,13 @@ export class ClusterSecrets {
 }
 
 function replacementFor(before: LiveObject<Secret>, object: Secret): Secret {
-  const { uid, resourceVersion, annotations } = before.metadata;
+  const { uid, resourceVersion } = before.metadata;
   return {
     ...object,
-    // The type of a Secret is immutable. Third-party annotations are preserved.
+    // The type of a Secret is immutable. Third-party labels and annotations are preserved.
     type: before.type,
     metadata: {
-      ...object.metadata,
-      annotations: { ...annotations, ...object.metadata.annotations },
+      ...withCommonMetadata(object.metadata, before.metadata),
       uid,
       resourceVersion,
     },

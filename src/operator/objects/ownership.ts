@@ -1,5 +1,5 @@
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
-import type { KubeObject, LiveObject } from '../../adapters/kube/kubernetes-models.ts';
+import type { KubeObject, LiveObject, OwnerReference } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, ObjectWriter, RemoveOptions } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
@@ -15,6 +15,24 @@ export function isKeptByChart(object: Pick<LiveObject, 'metadata'>, cluster: str
 /** Returns the UID of the EtcdCluster that owns the object, or undefined if there is none. */
 export function ownerUidOf({ metadata }: Pick<KubeObject, 'metadata'>): string | undefined {
   return metadata.ownerReferences?.find(({ kind }) => kind === ETCD_CLUSTER.kind)?.uid;
+}
+
+/** The field manager of the objects that the operator applies. */
+export const OPERATOR_FIELD_MANAGER = 'quorate';
+
+export function controllerOf({ metadata }: Pick<KubeObject, 'metadata'>): OwnerReference | undefined {
+  return metadata.ownerReferences?.find(({ controller }) => controller === true);
+}
+
+/**
+ * Returns whether `live` belongs to the owner of `desired`, or to an earlier owner of the same kind and name. A backup
+ * tool or an orphaning deletion removes the owner reference, but not the labels.
+ */
+export function hasSameOwner(live: KubeObject, desired: KubeObject): boolean {
+  const [actual, owner] = [controllerOf(live), controllerOf(desired)];
+  return actual === undefined
+    ? isManagedForCluster(live, desired.metadata.labels?.[CLUSTER_LABEL] ?? '')
+    : actual.apiVersion === owner?.apiVersion && actual.kind === owner.kind && actual.name === owner.name;
 }
 
 export function isOwnedBy({ metadata }: LiveObject, uid: string): boolean {

@@ -4,11 +4,14 @@ import { createReflector } from '../../adapters/controller-runtime/cache/reflect
 import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { isRehearsal } from '../../api/validation/restore-rules.ts';
-import { type CachedRestore, readRestore } from '../../resources/read/parse-restore-resource.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { type CachedRestore, isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';
 import type { ControllerOptions } from '../cluster/observe/kubernetes-object-caches.ts';
+import { LastingErrors } from '../objects/lasting-errors.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { reconcileRehearsals } from './reconcile-rehearsals.ts';
 import { reconcileRestores } from './reconcile-restores.ts';
+import { writeStatus } from './write-finalizer-and-status.ts';
 
 type RestoreController = {
   /** Reconciles the restores of the cluster `namespace/name`. This is cheap if there are none. */
@@ -46,15 +49,22 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
       .filter((restore) => clusterOf(restore) === key)
       .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
 
+  const errors = new LastingErrors(clock);
   const queue = createWorkQueue({
     workers: WORKERS,
     clock,
     random,
     onNotification: options.onQueueNotification,
-    work: (key, signal) =>
-      key.split('/').length > 2
-        ? reconcileRehearsals(options, restoresOf(key), signal)
-        : reconcileRestores(options, key, restoresOf(key), signal),
+    work: (key, signal) => {
+      const all = restoresOf(key);
+      const reconcile =
+        key.split('/').length > 2
+          ? reconcileRehearsals(options, all, signal)
+          : reconcileRestores(options, key, all, signal);
+      return errors.watch(key, reconcile, (problem) =>
+        reportLastingError(options, key, all, problem, signal),
+      );
+    },
   });
 
   return {
@@ -66,4 +76,24 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
       await Promise.all([restores.run(signal), restores.whenSynced(signal).then(() => queue.run(signal))]);
     },
   };
+}
+
+async function reportLastingError(
+  deps: RestoreDeps,
+  key: string,
+  restores: readonly CachedRestore[],
+  problem: Problem,
+  signal: AbortSignal,
+): Promise<void> {
+  const record = deps.observe(key)?.record;
+  const active = record?.kind === 'present' ? record.restores?.active : undefined;
+  for (const restore of restores.filter((each) => !isFinished(each))) {
+    const { phase = 'Pending' } = restore.status;
+    await writeStatus(
+      deps,
+      restore,
+      { ...problem, phase, ...(active?.uid === restore.uid && { active }) },
+      signal,
+    );
+  }
 }

@@ -7,6 +7,8 @@ import { clusterStateForRestore } from '../../cluster/cluster-state-for-restore.
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { RestoreFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
+import { podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
@@ -89,9 +91,20 @@ export async function findBackup(
   if (spec.backupName === undefined) {
     return chooseBackup(spec, undefined);
   }
-  const outcome = await reader.read(ETCD_BACKUP, { namespace, name: spec.backupName }, signal);
-  const found = valueOrRetry(`EtcdBackup ${spec.backupName}`, outcome);
-  return chooseBackup(spec, found && readBackup(found));
+  const read = async (name: string): Promise<CachedBackup | undefined> => {
+    const found = valueOrRetry(
+      `EtcdBackup ${name}`,
+      await reader.read(ETCD_BACKUP, { namespace, name }, signal),
+    );
+    return found && readBackup(found);
+  };
+  const backup = await read(spec.backupName);
+  const schedule =
+    backup?.isCarriedOut && backup.schedule !== undefined ? await read(backup.schedule) : undefined;
+  const chosen = chooseBackup(spec, backup);
+  return schedule === undefined || 'reason' in chosen
+    ? chosen
+    : { ...chosen, inherited: podSettingsOf(schedule) };
 }
 
 function sourceOf({ survivor }: Transaction, { formation }: StoredState) {
@@ -103,16 +116,17 @@ function sourceOf({ survivor }: Transaction, { formation }: StoredState) {
 /** Starts the safety backup if a store is known. If that backup fails, the old data still stays on the volumes. */
 async function isSafetyBackupRunning(
   deps: RestoreDeps,
-  { namespace, name: cluster, nowMs }: ClusterObservation,
+  observed: ClusterObservation,
   { state, uid }: Transaction,
   signal: AbortSignal,
 ): Promise<boolean> {
   if (state !== 'BackingUp') {
     return false;
   }
+  const { namespace, name: cluster, nowMs } = observed;
   const operationId = operationIdOf('before-restore', uid);
   const backup = await ensureSafetyBackup(
-    deps,
+    { ...deps, observed },
     { namespace, cluster, operationId, templateName: undefined, isBeforeRestore: true, nowMs },
     signal,
   );

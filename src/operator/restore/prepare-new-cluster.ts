@@ -13,6 +13,7 @@ import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { parseDurationMs } from '../../api/parse-duration.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { RehearsalResult } from '../../api/types/etcd-restore.ts';
+import { valueAt } from '../../api/validation/value-at-field-path.ts';
 import { type Content, openDocument } from '../../jobs/backup-format/cluster-documents.ts';
 import { parseBackupKey } from '../../jobs/backup-format/encryption.ts';
 import type { RestoreReason } from '../../model/restore/restore-condition-reasons.ts';
@@ -23,14 +24,14 @@ import {
   rotationAnnotationsOf,
 } from '../../resources/backup/client-secrets.ts';
 import { MANAGED_BY, selectorLabelsOf } from '../../resources/labels.ts';
-import { ownerReferenceOf } from '../../resources/object-metadata.ts';
+import { ownerReferenceOf, withCommonMetadata } from '../../resources/object-metadata.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { mergeTemplate, NO_SPEC_FOR_TAKEOVER } from '../../resources/restore/cluster-template.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { ClusterSecrets, readSecret, SecretsError } from '../objects/cluster-secrets.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { type RestoreStage, resolveRestore } from './resolve-restore-job-inputs.ts';
-import { observeRestoreJob, startJob, stopJob } from './restore-jobs.ts';
+import { observeRestoreJob, STARTING_JOB, startJob, stopJob } from './restore-jobs.ts';
 import type { ChosenBackup } from './restore-request.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
 
@@ -50,9 +51,11 @@ export async function prepareNewCluster(context: NewClusterContext): Promise<Des
   const { clusterTemplate, clusterOverrides, dryRun } = spec;
   const needsStore = clusterTemplate === undefined || dryRun || spec.restoreSecrets || spec.takeOver;
   if (needsStore && spec.upload === undefined && status.backup === undefined) {
-    // The Job needs only the Pod settings, such as image pull Secrets.
-    const { podTemplate = null, jobPodTemplate = null } = clusterOverrides ?? {};
-    const settings = clusterTemplate ?? mergeTemplate({}, { podTemplate, jobPodTemplate });
+    // The Job needs only the settings for its own objects, such as image pull Secrets.
+    const { podTemplate = null, jobPodTemplate = null, commonMetadata = null } = clusterOverrides ?? {};
+    const security = { networkPolicy: valueAt(clusterOverrides, 'security.networkPolicy') === true };
+    const settings =
+      clusterTemplate ?? mergeTemplate({}, { podTemplate, jobPodTemplate, commonMetadata, security });
     return runJob(context, 'inspect', typeof settings === 'string' ? {} : settings);
   }
   if (spec.takeOver && (clusterTemplate ?? status.backup?.clusterSpec) === undefined) {
@@ -66,7 +69,7 @@ export async function prepareNewCluster(context: NewClusterContext): Promise<Des
     return createCluster(context, template);
   }
   return status.rehearsal
-    ? verdictOf(context.restore, status.rehearsal, template)
+    ? verdictOf(context, status.rehearsal, template)
     : runJob(context, 'rehearse', template);
 }
 
@@ -80,7 +83,7 @@ async function runJob(
   const resolved = resolveRestore({
     restore,
     active,
-    observed: { spec, stage },
+    observed: { spec: isSpecUnverified(context) ? withoutStoredPodSettings(restore, spec) : spec, stage },
     source,
     settings: deps.settings,
   });
@@ -98,14 +101,33 @@ async function runJob(
   }
   if (job.kind !== 'absent') {
     await stopJob(deps, restore, signal);
-    return pending('PodWaits', 'Starting the restore Job.');
+    return { ...STARTING_JOB, phase: 'Pending' };
   }
 
   // No Pod may run with a stored spec that admission has not accepted.
   const obstacle = stage === 'rehearse' ? await checkSite(context, spec) : undefined;
+  return obstacle ?? { ...(await startJob(deps, resolved, signal)), phase: 'Pending' };
+}
+
+/** Any writer of the store can change a spec that is not encrypted, and a rehearsal runs unattended. */
+function isSpecUnverified({ restore: { spec, status }, backup }: NewClusterContext): boolean {
   return (
-    obstacle ?? pending('PodWaits', (await startJob(deps, resolved, signal)) ?? 'Starting the restore Job.')
+    spec.clusterTemplate === undefined &&
+    status.backup?.clusterSpec !== undefined &&
+    backup.encryption === undefined
   );
+}
+
+/** The fields that select the images of a Job and what its Pod can mount. */
+const POD_FIELDS = ['image', 'repository', 'podTemplate', 'jobPodTemplate', 'commonMetadata'];
+
+function withoutStoredPodSettings(
+  { spec: { clusterOverrides } }: CachedRestore,
+  merged: EtcdClusterSpec,
+): EtcdClusterSpec {
+  const others = Object.entries(merged).filter(([field]) => !POD_FIELDS.includes(field));
+  const spec = mergeTemplate(Object.fromEntries(others), clusterOverrides);
+  return typeof spec === 'string' ? Object.fromEntries(others) : spec;
 }
 
 /** Returns why a real restore could not create the cluster here, or would lack one of its Secrets. */
@@ -150,7 +172,8 @@ function clusterOf(
   { namespace, name, spec: { clusterName } }: CachedRestore,
   spec: EtcdClusterSpec,
 ): CustomObject<EtcdCluster> {
-  return { metadata: { name: clusterName, namespace, annotations: { [RESTORE_ANNOTATION]: name } }, spec };
+  const metadata = { name: clusterName, namespace, annotations: { [RESTORE_ANNOTATION]: name } };
+  return { metadata: withCommonMetadata(metadata, spec.commonMetadata), spec };
 }
 
 function statusOfCreation(context: NewClusterContext, outcome: Outcome<unknown>): DesiredRestoreStatus {
@@ -172,10 +195,11 @@ function invalid({ restore: { spec } }: NewClusterContext, message: string): Des
 }
 
 function verdictOf(
-  { spec, status }: CachedRestore,
+  context: NewClusterContext,
   { dataAgeSeconds, durationSeconds }: RehearsalResult,
   template: EtcdClusterSpec,
 ): DesiredRestoreStatus {
+  const { spec, status } = context.restore;
   const age = dataAgeSeconds === undefined ? 'of unknown age' : `${dataAgeSeconds} s old`;
   const generated = clientSecretsOf(spec.clusterName, template).filter(({ keys }) => keys === undefined);
   const lost = `restoreSecrets is not set. ${GENERATED_SECRETS}: ${generated.map(({ name }) => name).join(', ')}.`;
@@ -183,6 +207,8 @@ function verdictOf(
     `The newest restorable write was ${age}, and the restore took ${durationSeconds} s. No cluster was created.`,
     status.job?.message,
     status.backup?.message,
+    isSpecUnverified(context) &&
+      'The backup is not encrypted, so the Job took its images and Pod settings only from clusterOverrides.',
     generated.length > 0 && !spec.restoreSecrets && lost,
   ]
     .filter(Boolean)
@@ -219,7 +245,7 @@ async function restoreSecrets(
   try {
     const stored = await decrypt(context);
     for (const secret of clientSecretsOf(restore.clusterName, spec)) {
-      const state = await ensureSecret(context, secret, stored[secret.id]);
+      const state = await ensureSecret(context, secret, stored[secret.id], spec);
       const isAccepted =
         state === 'missing'
           ? !restore.dryRun || (secret.keys === undefined && !restore.restoreSecrets)
@@ -247,6 +273,7 @@ async function ensureSecret(
   { deps: { records }, restore: { namespace, uid, spec }, signal }: NewClusterContext,
   { name, keys }: ClientSecret,
   stored: Content<'secrets'>[string] | undefined,
+  { commonMetadata }: EtcdClusterSpec,
 ): Promise<SecretState> {
   // No cluster has this UID, so the Secrets that a deleted cluster still owns count as absent.
   const own = new ClusterSecrets(records, { namespace, name: spec.clusterName, uid });
@@ -264,7 +291,11 @@ async function ensureSecret(
       ? {}
       : { ...selectorLabelsOf(spec.clusterName), 'app.kubernetes.io/managed-by': MANAGED_BY };
     const metadata: KubeMetadata = { namespace, name, labels, ...rotationAnnotationsOf(annotations) };
-    await own.write(undefined, { metadata, type: 'Opaque', data }, signal);
+    await own.write(
+      undefined,
+      { metadata: withCommonMetadata(metadata, commonMetadata), type: 'Opaque', data },
+      signal,
+    );
   }
   return 'available';
 }

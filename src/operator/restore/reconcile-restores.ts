@@ -7,6 +7,7 @@ import { clusterStateForRestore } from '../../cluster/cluster-state-for-restore.
 import type { ConfigMapData } from '../../model/formation-config-map.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { applyStateChange, readStoredState } from '../../model/restore/config-map-state.ts';
+import { memberToNotify } from '../../model/restore/deliver-restored-data.ts';
 import { howToStop, membersToStop } from '../../model/restore/members-to-stop.ts';
 import { planRestores } from '../../model/restore/restore-state-machine.ts';
 import type { RestoreAction, RestoreFacts } from '../../model/restore/state-machine-types.ts';
@@ -19,7 +20,7 @@ import { deleteOrRetry, isOwnedByOtherCluster, ownerUidOf } from '../objects/own
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { type Gathered, gatherFacts } from './gather-state-machine-input.ts';
 import { reconcileWithoutRecord } from './reconcile-without-cluster.ts';
-import { startJob, stopJob } from './restore-jobs.ts';
+import { STARTING_JOB, startJob, stopJob } from './restore-jobs.ts';
 import { desiredRestoreStatusOf } from './restore-status.ts';
 import { addFinalizers, isOpen, reportRestore } from './write-finalizer-and-status.ts';
 
@@ -67,6 +68,11 @@ export async function reconcileRestores(
   }
 
   await stopMembers(deps, observed, gathered.facts, signal);
+  const recipient = memberToNotify(gathered.facts);
+  if (recipient !== undefined) {
+    await deps.signalAgent(key, recipient.uid, signal);
+  }
+
   const progress = withBlocker(observed, await applyJobAction(deps, action, gathered, signal));
 
   for (const restore of open) {
@@ -149,6 +155,5 @@ async function applyJobAction(
   if (running !== undefined && action.kind === 'stop-job') {
     await stopJob(deps, running.restore, signal);
   }
-  const problem = action.kind === 'start-job' ? await startJob(deps, running?.resolved, signal) : undefined;
-  return { reason: 'PodWaits', message: problem ?? 'Starting the restore Job.' };
+  return action.kind === 'start-job' ? startJob(deps, running?.resolved, signal) : STARTING_JOB;
 }

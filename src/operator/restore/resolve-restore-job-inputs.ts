@@ -22,9 +22,9 @@ import {
   restoreInputsOf,
   survivorPickOf,
 } from '../../resources/restore/restore-job-inputs.ts';
+import { tlsGoalOf } from '../../resources/tls-mode.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
-import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
 import type { ChosenBackup } from './restore-request.ts';
 
 export type RestoreStage = NonNullable<RestoreJobConfig['stage']>;
@@ -96,6 +96,8 @@ export function resolveRestore({
       name,
       image: resolved.image,
       tls,
+      commonMetadata: cluster.spec.commonMetadata,
+      hasNetworkPolicy: security?.networkPolicy,
       podTemplate,
       resources: cluster.spec.resources,
       volumeSize: target.volumeSize,

@@ -6,7 +6,7 @@ import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import type { RestoredData } from '../../api/types/etcd-restore.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
-import type { JobFacts } from '../../model/restore/state-machine-types.ts';
+import type { JobFacts, Progress } from '../../model/restore/state-machine-types.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
 import { REVISION_MARGIN } from '../../model/restore-revision-bump.ts';
 import { appliedKindOf, JOB } from '../../resources/kubernetes-resource-kinds.ts';
@@ -14,13 +14,24 @@ import type { CachedRestore } from '../../resources/read/parse-restore-resource.
 import {
   type ResolvedRestore,
   restoreJobNameOf,
+  restoreMetadata,
   restoreObjects,
   TARGET_ANNOTATION,
   targetDigestOf,
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { failureOf, isComplete, obstacleIn } from '../backup/parse-jobs-and-deployments.ts';
-import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
+import { stuckObjects } from '../backup/diagnose-stuck-backup-pods.ts';
+import { findSingleNodeClaim } from '../backup/owned-objects.ts';
+import {
+  failureOf,
+  isComplete,
+  obstacleIn,
+  readJob,
+  readJobPod,
+} from '../backup/parse-jobs-and-deployments.ts';
+import { readNewestWarning } from '../cluster/observe/read-warning-events.ts';
+import { applyOwned, isNameTaken } from '../objects/applied-objects.ts';
+import { deleteOrRetry, hasSameOwner, isOwnedBy } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 
 type JobSubject = {
@@ -45,7 +56,7 @@ export async function observeRestoreJob(
   const { namespace } = restore;
   const name = restoreJobNameOf(restore.name);
   const job = valueOrRetry(`Job ${name}`, await reader.read(JOB, { namespace, name }, signal));
-  if (job === undefined) {
+  if (job === undefined || !isJobOf(restore, job)) {
     return { kind: 'absent' };
   }
   if (isObsolete(job, subject)) {
@@ -68,7 +79,15 @@ export async function observeRestoreJob(
   const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_PER_PAGE };
   const pods = valueOrRetry(`the Pods of Job ${name}`, await listAllPages(reader, POD, query, signal)) ?? [];
   const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
-  return isReportOverwritten(subject, own) ? { kind: 'obsolete' } : progressOf(restore, own);
+  if (isReportOverwritten(subject, own)) {
+    return { kind: 'obsolete' };
+  }
+
+  // Only an Event says that a quota or a policy has denied the Pod, or that a volume cannot be mounted.
+  const [stuck] = stuckObjects([readJob(job)], own.map(readJobPod), subject.nowMs);
+  const warning =
+    stuck && (await readNewestWarning(reader, namespace, stuck.uid, Number.NEGATIVE_INFINITY, signal));
+  return progressOf(restore, own, warning?.message);
 }
 
 /** A Pod that is terminating can overwrite the report of its successor, which does not report again. */
@@ -99,7 +118,11 @@ function isObsolete(job: LiveObject<Job>, { restore, active, resolved }: JobSubj
 }
 
 /** The Job's report in the status counts only while the Pod that wrote it is running. */
-function progressOf({ status }: CachedRestore, pods: readonly LiveObject<Pod>[]): JobFacts {
+function progressOf(
+  { status }: CachedRestore,
+  pods: readonly LiveObject<Pod>[],
+  warning: string | undefined,
+): JobFacts {
   const { data, job: report } = status;
   if (data !== undefined && pods.some((pod) => isServing(pod, data))) {
     const clusterId = etcdIdOfHex(data.clusterID ?? '');
@@ -118,17 +141,31 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject<Pod>[])
     return { kind: 'serving', url, listSha256, data: prepared, summary: report?.message ?? '', selection };
   }
 
+  return workingProgressOf(status, pods, warning);
+}
+
+function workingProgressOf(
+  status: CachedRestore['status'],
+  pods: readonly LiveObject<Pod>[],
+  warning: string | undefined,
+): JobFacts {
+  const { data, job: report } = status;
   const working = (reason: string, message: string): JobFacts => ({
     kind: 'working',
     progress: { reason, message },
     selection: status.selection,
   });
-  const obstacle = obstacleIn(pods);
+  const obstacle = obstacleIn(pods) ?? warning;
   if (obstacle !== undefined) {
     return working('PodWaits', `The Pod of the restore Job cannot run: ${obstacle}`);
   }
   if (report?.isError === true) {
     return working(report.reason, `${report.message} The Job will retry.`);
+  }
+  // A Pod that cannot reach the API server reports only in its termination message.
+  const exit = report ? undefined : pods.map((pod) => readJobPod(pod).exit?.problem).find(Boolean);
+  if (exit !== undefined) {
+    return working('PodWaits', `The restore Job failed, and will retry: ${exit.message}`);
   }
   return data === undefined && report !== undefined
     ? working(report.reason, report.message)
@@ -149,33 +186,45 @@ function readyConditionOf(pod: LiveObject<Pod>): PodCondition | undefined {
     : undefined;
 }
 
-/** Returns a sentence that says why the Job cannot be created, or undefined if it was created. */
-export async function startJob(
-  { writer }: RestoreDeps,
-  resolved: ResolvedRestore | string | undefined,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  if (typeof resolved !== 'object') {
-    return resolved;
-  }
-  for (const object of restoreObjects(resolved)) {
-    const outcome = await writer.apply(appliedKindOf(object), object, signal);
-    if (outcome.kind !== 'done') {
-      return `Failed to create ${object.kind} ${object.metadata.name}: ${failureText(outcome)}. Retrying.`;
-    }
-  }
-  return undefined;
+function isJobOf(restore: CachedRestore, job: LiveObject<Job>): boolean {
+  return hasSameOwner(job, {
+    metadata: restoreMetadata({ restore, cluster: { name: restore.spec.clusterName } }),
+  });
 }
 
-/** Removes the Job, and with its Pods their work volumes. The cause of a failure is in the status by then. */
-export async function stopJob(
+/** Creates the Job. Returns the progress of the restore. */
+export async function startJob(
   deps: RestoreDeps,
-  { namespace, name: restore }: CachedRestore,
+  resolved: ResolvedRestore | string | undefined,
   signal: AbortSignal,
-): Promise<void> {
-  const place = { namespace, name: restoreJobNameOf(restore) };
+): Promise<Progress> {
+  if (typeof resolved !== 'object') {
+    return resolved === undefined ? STARTING_JOB : { reason: 'PodWaits', message: resolved };
+  }
+
+  const singleNodeClaim = await findSingleNodeClaim(
+    deps.reader,
+    resolved.restore.namespace,
+    resolved.store,
+    signal,
+  );
+  for (const object of restoreObjects({ ...resolved, singleNodeClaim })) {
+    const outcome = await applyOwned(deps, appliedKindOf(object), object, signal);
+    if (outcome.kind !== 'done') {
+      const message = `Failed to create ${object.kind} ${object.metadata.name}: ${failureText(outcome)}. Retrying.`;
+      return { reason: isNameTaken(outcome) ? 'NameTaken' : 'PodWaits', message };
+    }
+  }
+  return STARTING_JOB;
+}
+
+export const STARTING_JOB: Progress = { reason: 'PodWaits', message: 'Starting the restore Job.' };
+
+/** Removes the Job, and with its Pods their work volumes. The cause of a failure is in the status by then. */
+export async function stopJob(deps: RestoreDeps, restore: CachedRestore, signal: AbortSignal): Promise<void> {
+  const place = { namespace: restore.namespace, name: restoreJobNameOf(restore.name) };
   const job = valueOrRetry(`Job ${place.name}`, await deps.reader.read(JOB, place, signal));
-  if (job !== undefined) {
+  if (job !== undefined && isJobOf(restore, job)) {
     await deleteOrRetry(deps, JOB, { ...place, uid: job.metadata.uid }, signal, {
       propagation: 'Background',
     });

@@ -17,6 +17,7 @@ import type { AppliedMetadata, AppliedObject } from '../../resources/applied-obj
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import { alternateSecretName, type ObjectNames } from '../../resources/object-names.ts';
+import { applyOwned } from '../objects/applied-objects.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
 import { isOwnedBy } from '../objects/ownership.ts';
 import type { CertificateDeps, CertificateSourceRequest } from './certificate-reconcile-types.ts';
@@ -143,7 +144,12 @@ async function requestCertificate(
   }
 
   const metadata = metadataOf(name);
-  const outcome = await deps.writer.apply(CERTIFICATE, certificateObject(metadata, leaf, issuer), signal);
+  const outcome = await applyOwned(
+    { ...deps, reader: deps.secrets },
+    CERTIFICATE,
+    certificateObject(metadata, leaf, issuer),
+    signal,
+  );
   if (outcome.kind === 'not-found') {
     return unusableBecause('IssuerUnavailable', NO_CERT_MANAGER);
   }

@@ -1,6 +1,9 @@
 /** Defines the commands that take over an existing etcd cluster. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
+import { mergeTemplate } from '../../resources/restore/cluster-template.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
 import { outputOption } from '../../runtime/terminal/output-option.ts';
 import { clusterCommand, lazily } from './define-command.ts';
 import type { MigrateArguments } from './run-migrate.ts';
@@ -89,7 +92,23 @@ function planOptions(): readonly Option[] {
       'EtcdBackup whose store receives the backup of the source (default: a new PVC)',
     ),
     new Option('--image <image>', 'quorate image for the temporary Pod (default: the image of the operator)'),
+    new Option(
+      '--pod-template <json>',
+      'spec.podTemplate for the temporary Pod and the new cluster (default: the pull Secrets and tolerations of the source)',
+    ).argParser(parsePodTemplate),
   ];
+}
+
+function parsePodTemplate(text: string): PodTemplateSpec {
+  const podTemplate = parseJson(text);
+  const spec = mergeTemplate({ podTemplate });
+  if (typeof spec === 'string' || spec.podTemplate === undefined) {
+    const why = typeof spec === 'string' && podTemplate !== undefined ? `${spec}. ` : '';
+    throw new InvalidArgumentError(
+      `${why}Specify a JSON object, such as {"imagePullSecrets":[{"name":"mirror"}]}.`,
+    );
+  }
+  return spec.podTemplate;
 }
 
 function collect(name: string, names: readonly string[] = []): readonly string[] {

@@ -44,10 +44,12 @@ async function createBackup(
   cluster: string,
   like: string | undefined,
 ): Promise<string> {
+  const backups = await findBackups(context);
   const template = chooseBackup(
-    await findBackups(context),
+    backups,
     cluster,
-    like,
+    // A run has the Pod settings of its schedule.
+    backups.find(({ name }) => name === like)?.schedule ?? like,
     ', so the backup store is unknown. Name an existing EtcdBackup with --like, or create one (see `kubectl explain etcdbackup.spec`).',
   );
   const object = buildManualBackup(cluster, context.namespace, template, Date.now());

@@ -14,22 +14,15 @@ import {
 } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ClusterProblem, Examination } from '../inspect/observed-cluster-state.ts';
 import { bytesText } from '../output/status-table.ts';
+import type { DoctorFacts, DoctorVerdict } from './doctor-verdict.ts';
+import { good, MISSING_INPUT } from './doctor-verdict.ts';
 import { findClusterProblems, trueCondition } from './find-problems.ts';
+import { checkPlacement, checkPolicies } from './platform-checks.ts';
 import { isDisabledBySpec, isSetupInProgress } from './recognize-operations-in-progress.ts';
 
-/** The result of one check of `kubectl etcd doctor`. */
-type Verdict = {
-  readonly verdict: 'good' | 'warning' | 'bad' | 'unknown';
-  /** A sentence or a clause. */
-  readonly message: string;
-  /** The command that fixes or investigates the problem; null if the verdict is `good`. */
-  readonly remedy: string | null;
-};
+export type DoctorFinding = { readonly about: string } & DoctorVerdict;
 
-export type DoctorFinding = { readonly about: string } & Verdict;
-
-type Facts = Examination & { readonly programs: CommandPrefixes };
-type Check = (facts: Facts) => Verdict;
+type Check = (facts: DoctorFacts) => DoctorVerdict;
 
 /** Older warnings in etcd's log may no longer apply. */
 const RECENT_MS = 10 * 60_000;
@@ -40,7 +33,7 @@ const WARNINGS_MIN = 3;
 
 const CHECKS: Readonly<Record<string, Check>> = {
   operator: (facts) => checkProblems(facts, ['OperatorSilent'], 'the cluster status is up to date'),
-  quorum: checkQuorum,
+  quorum: (facts) => MISSING_INPUT.pods(facts) ?? checkQuorum(facts),
   members: (facts) => checkProblems(facts, undefined, 'no member is stuck or needs manual intervention'),
   DNS: checkEtcdLog(
     /no such host|server misbehaving|lookup .* on /,
@@ -66,15 +59,42 @@ const CHECKS: Readonly<Record<string, Check>> = {
   clock: checkEtcdLog(/clock drift|clock difference/, 'no recent clock drift warnings', 'get pods -o wide'),
   StorageClass: checkStorageClass,
   policies: checkPolicies,
+  placement: checkPlacement,
   backups: checkBackups,
   Secrets: checkSecrets,
+};
+
+/** A check that finds no problem passes only if it had all of these inputs. */
+const INPUTS: Readonly<Record<string, readonly (keyof typeof MISSING_INPUT)[]>> = {
+  operator: ['operator'],
+  members: ['pods', 'status'],
+  DNS: ['logs'],
+  ports: ['logs'],
+  TLS: ['status'],
+  users: ['status'],
+  disks: ['logs'],
+  space: ['status', 'reports'],
+  compaction: ['status', 'reports'],
+  memory: ['pods', 'status', 'reports'],
+  versions: ['status', 'reports'],
+  clock: ['logs'],
+  backups: ['backups', 'status'],
+  Secrets: ['backups'],
 };
 
 export function runDoctorChecks(
   observation: Examination,
   programs: CommandPrefixes,
 ): readonly DoctorFinding[] {
-  return Object.entries(CHECKS).map(([about, check]) => ({ about, ...check({ ...observation, programs }) }));
+  const facts = { ...observation, programs };
+  return Object.entries(CHECKS).map(([about, check]) => {
+    const found = check(facts);
+    const [missing] =
+      found.verdict === 'good'
+        ? (INPUTS[about] ?? []).flatMap((input) => MISSING_INPUT[input](facts) ?? [])
+        : [];
+    return { about, ...(missing ?? found) };
+  });
 }
 
 const BACKUP_REASONS = [
@@ -96,7 +116,11 @@ const REPORTED_ELSEWHERE: ReadonlySet<string> = new Set([
   'Hibernating',
 ]);
 
-function checkProblems(facts: Facts, reasons: readonly string[] | undefined, goodMessage: string): Verdict {
+function checkProblems(
+  facts: DoctorFacts,
+  reasons: readonly string[] | undefined,
+  goodMessage: string,
+): DoctorVerdict {
   const isRelevant = ({ reason }: ClusterProblem): boolean =>
     reasons === undefined ? !REPORTED_ELSEWHERE.has(reason) : reasons.includes(reason);
   const problem = findClusterProblems(facts).find(isRelevant);
@@ -109,7 +133,7 @@ function messageOf({ member, message }: ClusterProblem): string {
   return member === undefined || message.includes(member) ? message : `${member}: ${message}`;
 }
 
-function checkQuorum({ cluster, pods = [], programs }: Facts): Verdict {
+function checkQuorum({ cluster, pods = [], programs }: DoctorFacts): DoctorVerdict {
   const voters = (cluster.status?.members ?? []).filter(({ role }) => role === 'Leader' || role === 'Voter');
   const serving = voters.filter(({ name }) => pods.some((pod) => pod.name === name && pod.ready)).length;
   const needed = quorumOf(voters.length);
@@ -190,28 +214,17 @@ function checkCondition(conditionType: 'TLSReady' | 'AuthReady', pattern: RegExp
   };
 }
 
-function checkVersions(facts: Facts): Verdict {
+function checkVersions(facts: DoctorFacts): DoctorVerdict {
   const bugs = facts.cluster.status?.conditions?.find(({ type }) => type === 'UpgradeBlocked');
   if (bugs !== undefined && (bugs.status === 'True' || bugs.reason === 'KnownBugs')) {
     const { reason, message } = bugs;
     return { verdict: 'warning', message, remedy: suggestCommand({ reason, message }, facts) };
   }
   const run = new Set((facts.cluster.status?.members ?? []).flatMap(({ version }) => version ?? []));
-  return good(run.size === 0 ? 'no member has reported its version' : `etcd ${[...run].join(' and ')}`);
+  return good(`etcd ${[...run].join(' and ')}`);
 }
 
-function checkPolicies({ cluster, closingPolicies, programs }: Facts): Verdict {
-  const [denyAll] = closingPolicies;
-  return denyAll === undefined || cluster.spec.security?.networkPolicy === true
-    ? good('no deny-all NetworkPolicy blocks traffic between members')
-    : {
-        verdict: 'bad',
-        message: `NetworkPolicy ${denyAll} denies all ingress, including traffic between members`,
-        remedy: patchCommand(programs.kubectl, cluster.metadata.name, { security: { networkPolicy: true } }),
-      };
-}
-
-function checkBackups(facts: Facts): Verdict {
+function checkBackups(facts: DoctorFacts): DoctorVerdict {
   const { cluster, backups: all } = facts;
   const { lastBackupTime } = cluster.status ?? {};
   const found = checkProblems(facts, BACKUP_REASONS, `the last backup completed at ${lastBackupTime}`);
@@ -219,11 +232,11 @@ function checkBackups(facts: Facts): Verdict {
     return found;
   }
   return all.length === 0
-    ? {
+    ? (MISSING_INPUT.backups(facts) ?? {
         verdict: 'warning',
         message: 'the cluster has no backup and no backup schedule',
         remedy: 'kubectl explain etcdbackup.spec',
-      }
+      })
     : {
         verdict: 'warning',
         message: 'no scheduled backup has completed yet',
@@ -232,7 +245,7 @@ function checkBackups(facts: Facts): Verdict {
 }
 
 /** Lists the Secrets that a restore at another site needs, and that the backups do not hold. */
-function checkSecrets({ cluster, backups, programs }: Facts): Verdict {
+function checkSecrets({ cluster, backups, programs }: DoctorFacts): DoctorVerdict {
   const all = backups.filter(({ schedule }) => schedule === undefined);
   const sources = all.some(({ isSchedule }) => isSchedule) ? all.filter(({ isSchedule }) => isSchedule) : all;
   if (sources.length === 0) {
@@ -264,7 +277,7 @@ function checkSecrets({ cluster, backups, programs }: Facts): Verdict {
 /** The share of the quota at which agents warn about the database size. It also applies to the memory limit. */
 const FULL_SHARE = 0.8;
 
-function checkSpace(facts: Facts): Verdict {
+function checkSpace(facts: DoctorFacts): DoctorVerdict {
   const quota = quotaBytesOf(facts.cluster.spec);
   const largest = largestDatabaseOf(facts);
   const message = `the largest database uses ${bytesText(largest)} of the ${bytesText(quota)} quota`;
@@ -273,7 +286,7 @@ function checkSpace(facts: Facts): Verdict {
     : { verdict: 'warning', message, remedy: suggestCommand({ reason: 'SpaceLow', message }, facts) };
 }
 
-function checkCompaction({ cluster, programs }: Facts): Verdict {
+function checkCompaction({ cluster, programs }: DoctorFacts): DoctorVerdict {
   const retention = cluster.spec.etcd?.autoCompactionRetention;
   if (cluster.status?.conditions?.some(({ type }) => type === 'CompactionNeeded') === true) {
     return {
@@ -290,7 +303,7 @@ function checkCompaction({ cluster, programs }: Facts): Verdict {
 }
 
 /** Compares the memory limit with the actual database size, because the default limit is below the default quota. */
-function checkMemory(facts: Facts): Verdict {
+function checkMemory(facts: DoctorFacts): DoctorVerdict {
   const { spec, metadata } = facts.cluster;
   const [kill] = [
     ...(facts.pods ?? []).map(({ name, oomKillTime }) => ({ name, lastOOMKillTime: oomKillTime })),
@@ -321,7 +334,7 @@ function largestDatabaseOf({ cluster }: Examination): number {
   return Math.max(0, ...(cluster.status?.members ?? []).map(({ dbSizeBytes = 0 }) => dbSizeBytes));
 }
 
-function checkStorageClass({ cluster, storageClasses, programs }: Facts): Verdict {
+function checkStorageClass({ cluster, storageClasses, programs }: DoctorFacts): DoctorVerdict {
   const className = storageClassOf(cluster.spec.storage);
   if (storageClasses === undefined) {
     return {
@@ -356,8 +369,4 @@ function checkStorageClass({ cluster, storageClasses, programs }: Facts): Verdic
         message: `${found.name} does not allow volume expansion, so a full volume cannot be enlarged`,
         remedy: `kubectl patch storageclass ${found.name} -p '{"allowVolumeExpansion":true}'`,
       };
-}
-
-function good(message: string): Verdict {
-  return { verdict: 'good', message, remedy: null };
 }

@@ -3,7 +3,9 @@
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
+import { lostNodeText } from '../../cluster/members/member-nodes.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
+import { KEEPS_DATA } from '../../model/restore/deliver-restored-data.ts';
 import {
   isAgentWarningReason,
   needsManualIntervention,
@@ -107,8 +109,7 @@ function findStuckPods({ pods = [], atMs, release }: Observation): readonly Clus
   return pods.flatMap((pod): readonly ClusterProblem[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
-      const message = `Node ${pod.nodeName} is not responding. Bring the node back.`;
-      return [{ reason: 'NodeLost', member, message }];
+      return [{ reason: 'NodeLost', member, message: lostNodeText(pod.nodeName) }];
     }
     if (problem === undefined || pod.ready) {
       return [];
@@ -237,7 +238,8 @@ function conditions(
     !pods.some(({ ready }) => ready) &&
     (quorumLoss?.lostMembers?.length ?? 0) > 0 &&
     quorumLoss?.nextRecovery !== undefined &&
-    quorumLoss.cause !== 'ScaledDown';
+    quorumLoss.cause !== 'ScaledDown' &&
+    quorumLoss.cause !== 'MembersUnreachable';
   const lost = isPermanent ? 'QuorumLost' : 'NoQuorum';
   const reason = worst.type === 'QuorumLost' ? lost : asExternalReason(worst.reason);
   return isTransient || isConsequence ? [] : [{ reason, message: worst.message }];
@@ -372,10 +374,15 @@ function interruptedArchives({ backups }: Observation): readonly ClusterProblem[
 function waitingRestores({ restores }: Observation): readonly ClusterProblem[] {
   return restores.flatMap(({ name, status }) => {
     const ready = status.conditions?.find(({ type }) => type === 'Ready');
-    if (status.phase !== 'Pending' || ready === undefined) {
+    if (ready === undefined || (status.phase !== 'Pending' && !isStalled(ready))) {
       return [];
     }
     const message = `EtcdRestore ${name} is pending: ${ready.message}`;
     return [{ reason: 'RestoreWaits', message, object: `etcdrestore ${name}` }];
   });
+}
+
+/** A running restore is a problem if it reports an error while it waits. */
+function isStalled({ reason, message }: Condition): boolean {
+  return reason === 'ObjectRefused' || message.includes(KEEPS_DATA);
 }

@@ -118,6 +118,7 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
   'PredecessorFound',
   'Superseded',
   'CompactionNeeded',
+  'QuorumConcentrated',
   'Failed',
 ]);
 

@@ -27,6 +27,7 @@ export async function findOperators(
       name,
       namespace,
       isAvailable: (status?.availableReplicas ?? 0) > 0,
+      ...(spec?.template.metadata?.labels && { podLabels: spec.template.metadata.labels }),
       isWanted: spec?.replicas !== 0,
       sinceMs: Number.isNaN(since) ? undefined : since,
       secretsAccess: spec?.template.spec && secretsAccessOf(namespace, spec.template.spec),

@@ -7,18 +7,20 @@ import type {
   KubeEvent,
   KubeObject,
   LiveObject,
-  NetworkPolicy,
   StorageClass,
 } from '../../adapters/kube/kubernetes-models.ts';
 import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { isRehearsal } from '../../api/validation/restore-rules.ts';
+import { withNodeFacts } from '../../cluster/members/member-nodes.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
-import { CLAIM, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import { CLAIM, NETWORK_POLICY, NODE, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { claimNameOf, everyPodNameOf } from '../../resources/object-names.ts';
+import { readNode } from '../../resources/read/node-placement.ts';
+import type { ObservedClaim } from '../../resources/read/observed-cluster.ts';
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readClaim, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
 import { readRestore } from '../../resources/read/parse-restore-resource.ts';
@@ -88,9 +90,14 @@ export async function observeCluster(
   return {
     ...inspected,
     ...own,
+    ...(await observeNodes(
+      context,
+      inspected,
+      claims.flatMap((claim) => readClaim(claim, partsOf(name)) ?? []),
+    )),
+    memberLabels: set.kind === 'done' ? set.value.spec?.template.metadata?.labels : undefined,
     atMs: Date.now(),
     replicas: set.kind === 'done' ? readStatefulSet(set.value)?.replicas : undefined,
-    claims: claims.flatMap((claim) => readClaim(claim, partsOf(name)) ?? []),
     recentEvents: [...decisions, ...events.flatMap((event) => timelineEntryOf(event, subjects))].toSorted(
       (a, b) => a.atMs - b.atMs,
     ),
@@ -98,6 +105,24 @@ export async function observeCluster(
     probes,
     unseen,
   };
+}
+
+/** A large Kubernetes cluster has many Nodes, so they are read only if a member is not ready. */
+async function observeNodes(
+  context: CommandContext,
+  { pods }: InspectedCluster,
+  claims: readonly ObservedClaim[],
+): Promise<Pick<Observation, 'pods' | 'claims' | 'nodes'>> {
+  const nodes = pods?.some(({ ready }) => !ready) ? await listNodes(context) : undefined;
+  return {
+    claims,
+    nodes,
+    pods: pods && (await withNodeFacts(context.api, { pods, claims }, nodes, context.signal)),
+  };
+}
+
+async function listNodes(context: CommandContext): Promise<Observation['nodes']> {
+  return (await tryList(context, NODE, {}))?.map(readNode);
 }
 
 async function decisionsOf(
@@ -169,32 +194,30 @@ const STORAGE_CLASS: ResourceType<StorageClass> = {
   kind: 'StorageClass',
   plural: 'storageclasses',
 };
-const NETWORK_POLICY: ResourceType<NetworkPolicy> = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'NetworkPolicy',
-  plural: 'networkpolicies',
-};
 
 /** A busy etcd logs a few lines per second. */
 const ETCD_LOG_LINES = 500;
 
 /** @throws PluginError in the same cases as `observeCluster` */
 export async function examineCluster(context: CommandContext, name: string): Promise<Examination> {
-  const [observation, classes, policies = []] = await Promise.all([
+  const [observation, classes, policies] = await Promise.all([
     observeCluster(context, name),
     tryList(context, STORAGE_CLASS, {}),
     tryList(context, NETWORK_POLICY, { namespace: context.namespace }),
   ]);
   const logs = await Promise.all(
-    (observation.pods ?? []).map(async ({ name: pod }) =>
-      readEtcdLogWarnings(pod, await tryReadLog(context, pod, ETCD_CONTAINER, ETCD_LOG_LINES)),
-    ),
+    (observation.pods ?? []).map(async ({ name: pod }) => ({
+      pod,
+      log: await tryReadLog(context, pod, ETCD_CONTAINER, ETCD_LOG_LINES),
+    })),
   );
   return {
     ...observation,
-    complaints: logs.flat(),
+    nodes: observation.nodes ?? (await listNodes(context)),
+    complaints: logs.flatMap(({ pod, log }) => readEtcdLogWarnings(pod, log)),
+    unreadLogs: logs.filter(({ log }) => log === '').map(({ pod }) => pod),
     storageClasses: classes?.map(readClass),
-    closingPolicies: policies.filter(isDenyAll).map(({ metadata }) => metadata.name),
+    policies,
   };
 }
 
@@ -223,11 +246,4 @@ function readClass({ metadata, allowVolumeExpansion }: StorageClass): InspectedS
     isDefault: metadata.annotations?.[DEFAULT_CLASS] === 'true',
     canGrow: allowVolumeExpansion === true,
   };
-}
-
-/** Returns whether a NetworkPolicy selects all Pods and allows no ingress. */
-function isDenyAll({ spec }: NetworkPolicy): boolean {
-  const { podSelector = {}, policyTypes = ['Ingress'], ingress = [] } = spec ?? {};
-  const isForAll = podSelector.matchLabels === undefined && podSelector.matchExpressions === undefined;
-  return isForAll && policyTypes.includes('Ingress') && ingress.length === 0;
 }

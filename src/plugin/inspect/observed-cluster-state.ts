@@ -1,11 +1,14 @@
 /** The state of a cluster at one point in time. Every report of the plugin is a pure function of this state. */
 
+import type { NetworkPolicy } from '../../adapters/kube/kubernetes-models.ts';
 import type { ExternalReason } from '../../api/condition-reasons.ts';
+import type { Labels } from '../../api/types/kubernetes.ts';
 import type {
   OperatorDeployment,
   QuorateReason,
   Symptom,
 } from '../../resources/diagnosis/diagnosis-entry-types.ts';
+import type { ObservedNode } from '../../resources/read/node-placement.ts';
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
@@ -41,8 +44,6 @@ export type ReleaseJob = {
 export type InspectedPod = Omit<ObservedPod, 'agent'> & {
   /** When the Pod's readiness last changed. */
   readonly readySinceMs: number | undefined;
-  /** Whether the Pod's node has stopped reporting. The container statuses are stale in that case. */
-  readonly isNodeLost: boolean;
   readonly restarts: number;
   /** The image of the etcd container. */
   readonly image: string | undefined;
@@ -73,6 +74,7 @@ export type TimelineEntry = {
 export type InspectedOperator = OperatorDeployment & {
   /** Undefined if its Lease cannot be read. */
   readonly isRenewingLease?: boolean | undefined;
+  readonly podLabels?: Labels;
   /** When the operator became unavailable. */
   readonly sinceMs: number | undefined;
 };
@@ -83,6 +85,10 @@ export type Observation = InspectedCluster & {
   readonly atMs: number;
   /** The desired replicas of the StatefulSet; undefined if the StatefulSet is missing or cannot be read. */
   readonly replicas: number | undefined;
+  /** The labels of the StatefulSet's Pod template. */
+  readonly memberLabels?: Labels | undefined;
+  /** Undefined if the Nodes were not needed, or cannot be listed. */
+  readonly nodes?: readonly ObservedNode[] | undefined;
   readonly claims: readonly ObservedClaim[];
   /** Events and agent decisions, oldest first. */
   readonly recentEvents: readonly TimelineEntry[];
@@ -102,8 +108,10 @@ export type Examination = Observation & {
   readonly complaints: readonly EtcdLogWarning[];
   /** Undefined if the user cannot list StorageClasses. */
   readonly storageClasses: readonly InspectedStorageClass[] | undefined;
-  /** The names of the namespace's NetworkPolicies that deny all ingress to all Pods. */
-  readonly closingPolicies: readonly string[];
+  /** The members whose etcd log is empty or cannot be read. */
+  readonly unreadLogs?: readonly string[];
+  /** The NetworkPolicies of the namespace. Undefined if the user cannot list them. */
+  readonly policies: readonly NetworkPolicy[] | undefined;
 };
 
 export type EtcdLogWarning = {

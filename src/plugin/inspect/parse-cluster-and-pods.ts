@@ -54,17 +54,12 @@ export function readPods(cluster: string, objects: readonly Pod[]): readonly Ins
 function historyOf({
   spec,
   status,
-}: Pod): Pick<InspectedPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
+}: Pod): Pick<InspectedPod, 'readySinceMs' | 'restarts' | 'image' | 'ends'> {
   const { conditions, initContainerStatuses, containerStatuses } = status ?? {};
   const containers = [...(initContainerStatuses ?? []), ...(containerStatuses ?? [])];
-  const [ready, running] = ['Ready', 'ContainersReady'].map((each) =>
-    conditions?.find(({ type }) => type === each),
-  );
-  const since = ready?.lastTransitionTime;
-
+  const since = conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
   return {
     readySinceMs: since == null ? undefined : Date.parse(since),
-    isNodeLost: ready?.status !== 'True' && running?.status === 'True',
     restarts: containers.reduce((sum, { restartCount }) => sum + (restartCount ?? 0), 0),
     image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image,
     ends: containers.flatMap(({ name, state, lastState }): readonly ContainerFailure[] =>

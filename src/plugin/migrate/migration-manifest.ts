@@ -5,6 +5,7 @@ import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../../api/types/etcd-options-spec.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { AuthSpec, SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
 import { volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../../model/disk-space-budget.ts';
@@ -30,6 +31,9 @@ export type ManifestInput = {
   /** The Services that select the Pods of the source. */
   readonly services: readonly string[];
   readonly backupName: string | undefined;
+  readonly podTemplate?: PodTemplateSpec | undefined;
+  /** Whether the namespace denies the traffic of new Pods by default. */
+  readonly needsPolicy?: boolean;
 };
 
 const GIB = 2 ** 30;
@@ -46,7 +50,7 @@ export function clusterSpecFor(input: ManifestInput, source: SurveyedSource): Et
     gibibytes++;
   }
 
-  const security = securityFor(input, source);
+  const security = { ...securityFor(input, source), ...(input.needsPolicy && { networkPolicy: true }) };
   const { endpoints, clientCertificateSecret, hasPeerAutoTls } = connection;
   const memory = `${Math.ceil(quotaBytes / GIB) + 1}Gi`;
 
@@ -58,6 +62,7 @@ export function clusterSpecFor(input: ManifestInput, source: SurveyedSource): Et
       ...(volume.storageClassName === undefined ? {} : { storageClassName: volume.storageClassName }),
     },
     resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { memory } },
+    ...(input.podTemplate && { podTemplate: input.podTemplate }),
     etcd: {
       quotaBackendBytes: quotaBytes % GIB === 0 ? `${quotaBytes / GIB}Gi` : quotaBytes,
       ...optionsFrom(flagOf),

@@ -5,6 +5,7 @@ import type { KubeObject, LiveObject, StatefulSet } from '../../adapters/kube/ku
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../api/validation/security-rules.ts';
 import { VOLUME_SIZE_DEFAULT } from '../../api/validation/storage-rules.ts';
 import { ELECTION_TIMEOUT_MS_DEFAULT, HEARTBEAT_MS_DEFAULT } from '../../model/etcd-options.ts';
@@ -12,9 +13,17 @@ import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import { checkSource, type MigrationTarget } from '../../model/migration/check-source.ts';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import { secretsBindingCommand } from '../../resources/diagnosis/suggested-command-builders.ts';
-import { DEPLOYMENT, SERVICE, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import {
+  DEPLOYMENT,
+  NETWORK_POLICY,
+  SERVICE,
+  STATEFUL_SET,
+} from '../../resources/kubernetes-resource-kinds.ts';
+import { jobPodLabelsOf } from '../../resources/labels.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
+import { isolates } from '../../resources/read/evaluate-network-policies.ts';
 import type { SourceConnection } from '../../resources/source-check-pod.ts';
+import { SOURCE_CHECK_TASK } from '../../resources/source-check-pod.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { type CheckedApi, checkedApi, tryList } from '../checked-api.ts';
@@ -35,6 +44,7 @@ export type PlanOptions = {
   readonly peerAutoTls?: true;
   readonly backup?: string;
   readonly image?: string;
+  readonly podTemplate?: PodTemplateSpec;
 };
 
 export type MigrationPlan = {
@@ -59,7 +69,9 @@ export async function planMigrationOf(
   const connection = connectionOf(options, recognized);
   const image = options.image ?? (await findOperatorImage(context));
 
+  const platform = await platformSettingsOf(context, name, options, workload);
   const request = {
+    ...platform,
     name,
     image,
     connection,
@@ -73,6 +85,7 @@ export async function planMigrationOf(
 
   const flagOf = recognized?.flagOf ?? (() => undefined);
   const input = {
+    ...platform,
     name,
     namespace,
     connection,
@@ -84,7 +97,8 @@ export async function planMigrationOf(
     backupName: options.backup,
   };
   const spec = report.kind === 'surveyed' ? clusterSpecFor(input, report) : {};
-  const secrets = spec.security && (await checkSecretsAccess(context, prefixes.kubectl));
+  const secrets =
+    (spec.security?.tls ?? spec.security?.auth) && (await checkSecretsAccess(context, prefixes.kubectl));
 
   const checks = [
     ...sourceChecks(input, spec, recognized),
@@ -101,6 +115,31 @@ export async function planMigrationOf(
     ...migrationSteps(input, spec, client, prefixes),
   ];
   return { checks, steps, manifest: migrationManifest(input, spec) };
+}
+
+/** Returns what new Pods need in order to run and to connect in this namespace. */
+async function platformSettingsOf(
+  context: CommandContext,
+  name: string,
+  options: PlanOptions,
+  workload: StatefulSet | undefined,
+) {
+  const { namespace } = context;
+  const { imagePullSecrets, tolerations } = workload?.spec?.template.spec ?? {};
+  const inherited = JSON.parse(JSON.stringify({ imagePullSecrets, tolerations })) as PodTemplateSpec;
+  const podTemplate = { ...inherited, ...options.podTemplate };
+
+  const pod = {
+    namespace,
+    labels: { ...podTemplate.metadata?.labels, ...jobPodLabelsOf(name, name, SOURCE_CHECK_TASK) },
+  };
+  const policies = (await tryList(context, NETWORK_POLICY, { namespace })) ?? [];
+  return {
+    podTemplate: Object.keys(podTemplate).length === 0 ? undefined : podTemplate,
+    needsPolicy: policies.some(
+      (policy) => isolates(policy, 'Ingress', pod) || isolates(policy, 'Egress', pod),
+    ),
+  };
 }
 
 function sourceChecks(
@@ -244,7 +283,7 @@ function connectionOf(options: PlanOptions, source: RecognizedSource | undefined
 
 async function findOperatorImage(context: CommandContext): Promise<string> {
   const listed = await tryList(context, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR });
-  const image = listed?.[0]?.spec?.template.spec?.containers[0]?.image;
+  const image = listed?.[0]?.spec?.template.spec?.containers.find(({ name }) => name === 'operator')?.image;
   if (typeof image !== 'string') {
     throw new PluginError(
       'SOURCE_UNCHECKED',

@@ -3,12 +3,14 @@
 import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
-import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
+import type { KubeMetadata, LiveObject, Pod } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
+import { NETWORK_POLICY } from '../../resources/kubernetes-resource-kinds.ts';
 import { jobPodLabelsOf } from '../../resources/labels.ts';
+import { jobPolicy } from '../../resources/network-policy.ts';
 import { PORTS } from '../../resources/ports.ts';
-import type { SourceCheckResult, SourceConnection } from '../../resources/source-check-pod.ts';
+import type { SourceCheckRequest, SourceCheckResult } from '../../resources/source-check-pod.ts';
 import {
   SOURCE_CHECK_TASK,
   sourceCheckPod,
@@ -31,10 +33,9 @@ export type PlanCheck = {
   readonly message: string;
 };
 
-type ProbeRequest = {
+type ProbeRequest = SourceCheckRequest & {
   readonly name: string;
-  readonly image: string;
-  readonly connection: SourceConnection;
+  readonly needsPolicy: boolean;
   readonly sourcePods: readonly string[];
   readonly container: string;
 };
@@ -53,11 +54,11 @@ export async function probeSource(context: CommandContext, request: ProbeRequest
     namespace,
     labels: jobPodLabelsOf(request.name, name, SOURCE_CHECK_TASK),
   };
-  const pod = await checkedApi(context).create(
-    POD,
-    sourceCheckPod(metadata, request.image, request.connection),
-  );
+  const pod = await checkedApi(context).create(POD, sourceCheckPod(metadata, request));
   try {
+    if (request.needsPolicy) {
+      await allowTraffic(context, pod);
+    }
     const { result, address } = await awaitResult(context, name);
     const url = `http://${urlHostOf(address)}:${PORTS.peer}`;
     return { ...result, reachesPods: await checkReverse(context, request, name, url) };
@@ -72,11 +73,28 @@ export async function probeSource(context: CommandContext, request: ProbeRequest
   }
 }
 
+/** Creates a NetworkPolicy for the temporary Pod, which is deleted with that Pod. */
+async function allowTraffic(context: CommandContext, pod: LiveObject<Pod>): Promise<void> {
+  const { name, namespace, uid, labels = {} } = pod.metadata;
+  const metadata = {
+    name,
+    namespace,
+    labels,
+    ownerReferences: [{ apiVersion: 'v1', kind: POD.kind, name, uid }],
+  };
+  const policy = jobPolicy(metadata, labels, ['sourceCheck'], { source: 'anywhere' });
+  await checkedApi(context).create(NETWORK_POLICY, policy);
+}
+
 async function awaitResult(context: CommandContext, name: string) {
   const { namespace, signal } = context;
   const api = checkedApi(context);
   for (const endMs = performance.now() + RESULT_MS_MAX; ; await pause(POLL_MS, signal)) {
-    const { phase, podIP } = (await api.find(POD, { namespace, name }))?.status ?? {};
+    const { phase, podIP, containerStatuses = [] } = (await api.find(POD, { namespace, name }))?.status ?? {};
+    // An injected sidecar keeps the Pod running.
+    const hasExited =
+      phase === 'Failed' ||
+      containerStatuses.some((each) => each.name === SOURCE_CHECK_TASK && each.state?.terminated);
     const lines = await readLog(context, name);
     const result = v.safeParse(sourceCheckResultSchema, lines.find((line) => 'result' in line)?.['result']);
     if (result.success && typeof podIP === 'string') {
@@ -89,7 +107,7 @@ async function awaitResult(context: CommandContext, name: string) {
         : [];
     // The kubelet retries a mount for as long as the Secret or its key is missing.
     const stuck = events.find((event) => /not found|non-existent/.test(String(event.message)));
-    if (phase === 'Failed' || stuck !== undefined || performance.now() > endMs) {
+    if (hasExited || stuck !== undefined || performance.now() > endMs) {
       const why =
         (stuck ?? events.at(-1))?.message ??
         lines.findLast((line) => 'msg' in line)?.['msg'] ??

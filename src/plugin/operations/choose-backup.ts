@@ -32,7 +32,10 @@ export function chooseBackup(
 
 /** Returns the EtcdBackup whose store is most likely to work: a schedule, or else the most recent successful backup. */
 export function findTemplateBackup(backups: readonly CachedBackup[]): CachedBackup | undefined {
-  const usable = backups.filter(({ isDeleted, invalid }) => !isDeleted && invalid === undefined);
+  // Admission does not check the author of the record of a run.
+  const usable = backups.filter(
+    ({ isDeleted, invalid, isCarriedOut }) => !isDeleted && invalid === undefined && !isCarriedOut,
+  );
   const lastMs = ({ status }: CachedBackup): number =>
     Date.parse(status.lastSuccessfulTime ?? status.completionTime ?? '') || 0;
   return usable.toSorted(

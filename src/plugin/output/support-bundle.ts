@@ -3,7 +3,7 @@
  * fields that may contain secrets are redacted.
  */
 
-import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
+import type { KubeMetadata, NetworkPolicy } from '../../adapters/kube/kubernetes-models.ts';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import { runDoctorChecks } from '../diagnose/doctor-checks.ts';
 import { explain } from '../diagnose/explain-cluster-problems.ts';
@@ -25,7 +25,7 @@ const MAY_BE_SECRET: ReadonlySet<string> = new Set([
 ]);
 
 export function supportBundle(observation: Examination, programs: CommandPrefixes): object {
-  const { cluster, pods, claims, backups, restores, operators, complaints, storageClasses, closingPolicies } =
+  const { cluster, pods, claims, backups, restores, operators, complaints, storageClasses, policies } =
     observation;
   const { name, namespace, uid, generation, creationTimestamp, deletionTimestamp } = cluster.metadata;
   const metadata: KubeMetadata = { name, namespace, uid, generation, creationTimestamp, deletionTimestamp };
@@ -45,7 +45,8 @@ export function supportBundle(observation: Examination, programs: CommandPrefixe
     })),
     operators,
     storageClasses,
-    closingPolicies,
+    policies: policies?.map(({ metadata, spec }) => ({ name: metadata.name, spec })),
+    closingPolicies: (policies ?? []).filter(isDenyAll).map(({ metadata }) => metadata.name),
     complaints,
   };
 }
@@ -63,5 +64,13 @@ function withoutSecrets(value: unknown): unknown {
       name,
       MAY_BE_SECRET.has(name) ? REDACTED : withoutSecrets(each),
     ]),
+  );
+}
+
+function isDenyAll({ spec }: NetworkPolicy): boolean {
+  return (
+    Object.keys(spec?.podSelector ?? {}).length === 0 &&
+    spec?.policyTypes?.includes('Ingress') === true &&
+    !spec.ingress?.length
   );
 }

@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import type { Job, KubeObject, LiveObject, Pod, StatefulSet } from '../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { readChartAnnotation } from '../../resources/chart-annotation.ts';
+import { JOB_FAILURE_ANNOTATION, readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { shortened } from '../../resources/diagnosis/sentences.ts';
 import { CONFIG_MAP, JOB, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
@@ -152,7 +152,8 @@ async function readReleaseJobs(
       .filter((job) => conditionOf(job, 'Complete') === undefined)
       .map(async (job) => {
         const pod = allPods.findLast(({ metadata }) => metadata.labels?.['job-name'] === job.metadata.name);
-        const detail = pod && (await describePod(context, pod));
+        const detail =
+          job.metadata.annotations?.[JOB_FAILURE_ANNOTATION] ?? (pod && (await describePod(context, pod)));
         const fallback =
           conditionOf(job, 'Failed')?.message ?? (pod ? 'Its Pod has logged nothing' : 'It has no Pod');
         return {
@@ -196,7 +197,10 @@ async function describePod(
     return `Its Pod cannot start: ${problem.message}`;
   }
   const { containers = [], initContainers = [] } = spec ?? {};
-  for (const { name: container } of [...containers, ...initContainers.toReversed()]) {
+  for (const { name: container } of [
+    ...containers.filter(({ name }) => name === 'job'),
+    ...initContainers.toReversed(),
+  ]) {
     const line = (await tryReadLog(context, metadata.name, container, 1)).trim();
     if (line !== '') {
       const entry = parseJson(line);

@@ -5,7 +5,12 @@ import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { ClusterPhase, MemberStatus } from '../../api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { formationOf } from '../../cluster/members/cluster-formation-state.ts';
-import { findQuorumLossReport, survivorsOf } from '../../cluster/members/detect-quorum-loss.ts';
+import {
+  findQuorumLossReport,
+  isMajorityDataGone,
+  QUORUM_CAN_RETURN,
+  survivorsOf,
+} from '../../cluster/members/detect-quorum-loss.ts';
 import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
 import { leaderOf, memberStatuses } from '../../cluster/members/member-statuses.ts';
@@ -206,7 +211,10 @@ function findQuorumLoss(
     return [];
   }
 
-  const message = `No quorum of the members is available. If you can bring back the missing Pods and volumes, no data is lost. ${recoveryAdvice(facts, observed)}`;
+  const advice = isMajorityDataGone(observed)
+    ? `If you can bring back the missing Pods and volumes, no data is lost. ${recoveryAdvice(facts, observed)}`
+    : `${members.find(({ reason = '' }) => isNoQuorumReason(reason))?.message ?? ''} ${QUORUM_CAN_RETURN}`;
+  const message = `No quorum of the members is available. ${advice.trim()}`;
   return [{ reason: 'NoQuorum', message }];
 }
 

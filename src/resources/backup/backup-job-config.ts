@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import { SCHEMES } from '../../model/member-names-and-urls.ts';
 import { sourceMemberSchema } from '../../model/migration/migration-record.ts';
+import { commonMetadataSchema } from '../object-metadata.ts';
 import { SECRET_FILES } from './credential-mount-paths.ts';
 import { storeSchema } from './store-config.ts';
 
@@ -71,6 +72,7 @@ const configSchema = v.object({
       isTested: v.exactOptional(v.literal(true)),
       /** The spec of the one-time EtcdBackup that each run creates. */
       runSpec: v.record(v.string(), v.unknown()),
+      runMetadata: v.exactOptional(commonMetadataSchema),
       retention: v.object({
         maxBackups: v.optional(count),
         maxAgeMs: v.exactOptional(count),

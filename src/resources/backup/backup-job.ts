@@ -9,6 +9,7 @@ import type { AppliedObject } from '../applied-object-types.ts';
 import { SOURCE_PATH } from '../container-paths.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
+import { withCommonMetadata } from '../object-metadata.ts';
 import { objectNamesOf } from '../object-names.ts';
 import { PORTS } from '../ports.ts';
 import { BACKUP_CONFIG_VARIABLE, type BackupJobConfig, JOB_VARIABLE } from './backup-job-config.ts';
@@ -58,7 +59,7 @@ export function cronJob(
     metadata: { ...backupMetadata(resolved), name, labels: jobTemplate.metadata.labels },
     spec: cronJobSpec(
       { schedule, timeZone, suspend: isPaused(resolved), catchesUp: true },
-      jobTemplate,
+      { ...jobTemplate, metadata: withCommonMetadata(jobTemplate.metadata, resolved.cluster.commonMetadata) },
       resolved.settings,
     ),
   };
@@ -94,6 +95,8 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
     ],
     defaultResources: BACKUP_RESOURCES,
     configuredResources: { own: spec.resources, etcd: cluster.resources },
+    singleNodeClaim: resolved.singleNodeClaim,
+    commonMetadata: cluster.commonMetadata,
     podTemplate: cluster.podTemplate,
     templates: [identityTemplateOf(spec), cluster.jobPodTemplate, spec.podTemplate],
     settings: resolved.settings,
@@ -126,7 +129,10 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
       : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),
     ...(backup.precedes === undefined ? {} : { precedes: backup.precedes }),
     ...(spec.schedule === undefined && spec.ttl !== undefined ? { ttlMs: parseDurationMs(spec.ttl) } : {}),
-    schedule: spec.schedule === undefined ? null : scheduleOf(backup),
+    schedule:
+      spec.schedule === undefined
+        ? null
+        : { ...scheduleOf(backup), ...(cluster.commonMetadata && { runMetadata: cluster.commonMetadata }) },
   };
 }
 

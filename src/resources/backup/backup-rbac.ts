@@ -3,6 +3,7 @@
 import type { PolicyRule, Role, RoleBinding, ServiceAccount } from '../../adapters/kube/kubernetes-models.ts';
 import type { AppliedMetadata, AppliedObject } from '../applied-object-types.ts';
 import { possibleNamesOf } from './client-secrets.ts';
+import type { BackupOfCluster } from './resolved-backup-spec.ts';
 import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup-spec.ts';
 
 type RbacObject = AppliedObject<ServiceAccount> | AppliedObject<Role> | AppliedObject<RoleBinding>;
@@ -15,9 +16,7 @@ export function serviceAccountOf(resolved: Pick<ResolvedBackup, 'backup'>): stri
   return resolved.backup.spec.serviceAccountName ?? jobNameOf(resolved);
 }
 
-export function backupRbacObjects(
-  resolved: Pick<ResolvedBackup, 'backup'> & Partial<Pick<ResolvedBackup, 'cluster'>>,
-): readonly RbacObject[] {
+export function backupRbacObjects(resolved: BackupOfCluster): readonly RbacObject[] {
   const { backup, cluster } = resolved;
   const secrets =
     backup.spec.includeSecrets === true ? (cluster?.secrets ?? []).flatMap(possibleNamesOf) : [];

@@ -1,5 +1,6 @@
-/** Builds the Pod of a Job or Deployment that moves data between a cluster and a store. */
+/** Builds every Pod other than a member: those of Jobs, of continuous backup and of `migrate --plan`. */
 
+import { hash } from 'node:crypto';
 import type {
   Container,
   ContainerResources,
@@ -7,9 +8,12 @@ import type {
   JobSpec,
   PodSpec,
   PodTemplate,
+  PodVolume,
 } from '../../adapters/kube/kubernetes-models.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
+import type { TemplateMetadata } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
+import { valueAt } from '../../api/validation/value-at-field-path.ts';
 import { pipeInitContainer } from '../agent-container.ts';
 import { BACKUP_PROGRAM, GATE_DIRECTORY, GATE_PATH, IMAGE_NODE } from '../container-paths.ts';
 import {
@@ -18,6 +22,8 @@ import {
   ETCD_BINARIES_RESOURCES,
 } from '../container-resources.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
+import { withCommonMetadata } from '../object-metadata.ts';
+import type { ImageSettings } from '../operator-wide-settings.ts';
 import { type ResourceSettings, SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
 import { CONTAINER_SECURITY, POD_SECURITY } from '../pod-security.ts';
 import { GATE_VOLUME, gateVolume } from '../pod-volumes.ts';
@@ -30,7 +36,7 @@ export type JobPod = {
   /** Replaces the command of the task. */
   readonly command?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  readonly serviceAccount: string;
+  readonly serviceAccount: string | undefined;
   readonly environment: readonly EnvVar[];
   readonly volumes: readonly MountedVolume[];
   /** The default resources of the main container. */
@@ -40,11 +46,15 @@ export type JobPod = {
   /** The etcd image. Set only if the task needs the etcd binaries. */
   readonly etcdImage?: string;
   readonly livenessProbe?: NonNullable<Container['livenessProbe']>;
+  /** A mounted PVC that other Job Pods also mount, if only one node at a time can do so. */
+  readonly singleNodeClaim?: string | undefined;
+  readonly commonMetadata?: TemplateMetadata | undefined;
   /** The Pod settings of the members. */
   readonly podTemplate: PodTemplateSpec | undefined;
   /** The Job Pod templates. A later template takes precedence. */
   readonly templates: readonly (JobPodTemplate | undefined)[];
-  readonly settings: ResourceSettings;
+  readonly settings: Partial<Pick<ResourceSettings, 'sidecarMode' | 'kubernetesMinor' | 'proxy'>> &
+    ImageSettings;
 };
 
 /**
@@ -80,24 +90,72 @@ export function jobSpecOf(pod: JobPod): JobSpec {
     backoffLimit: RETRIES_MAX,
     activeDeadlineSeconds: SECONDS_MAX,
     podFailurePolicy:
-      pod.settings.kubernetesMinor >= SUPPORTED_SINCE_MINOR.podFailurePolicy ? policy : undefined,
+      (pod.settings.kubernetesMinor ?? 0) >= SUPPORTED_SINCE_MINOR.podFailurePolicy ? policy : undefined,
     template: podOf(pod, 'Never'),
   };
 }
 
 export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PodTemplate {
-  const templates = [
-    ...inheritedTemplates(pod.podTemplate),
-    ...pod.templates.filter((each) => each !== undefined),
-  ];
-  const labels = Object.assign({}, ...templates.map(({ metadata }) => metadata?.labels), pod.labels);
-  const annotations = Object.assign({}, ...templates.map(({ metadata }) => metadata?.annotations));
+  const configured = pod.templates.filter((each) => each !== undefined);
+  const templates = [...inheritedTemplates(pod.podTemplate), ...configured];
+  const spec = templates.reduce<PodSpec>(
+    (before, template) => withTemplate(before, template, pod.task),
+    specOf(pod, restartPolicy),
+  );
+
+  const layers = [pod.commonMetadata, ...templates.map(({ metadata }) => metadata)];
+  const labels = Object.assign({}, ...layers.map((layer) => layer?.labels), pod.labels);
+  // An injected sidecar can come before the main container.
+  const annotations = Object.assign(
+    { 'kubectl.kubernetes.io/default-container': pod.task },
+    ...layers.map((layer) => layer?.annotations),
+  );
+
+  const tolerations = [deadNodeTolerations(configured), spec.tolerations ?? []].flat();
+  return onNodeOfClaim(
+    { metadata: { labels, annotations }, spec: { ...spec, tolerations } },
+    pod.singleNodeClaim,
+  );
+}
+
+/** Kubernetes evicts the Pod this long after it has noticed a dead node. Its default is five minutes. */
+const DEAD_NODE_SECONDS = 15;
+
+/** The first toleration that matches a taint applies, so these override the longer ones that members may have. */
+function deadNodeTolerations(templates: readonly JobPodTemplate[]): NonNullable<PodSpec['tolerations']> {
+  const configured = templates.flatMap(({ tolerations, spec }) =>
+    [tolerations, spec?.['tolerations']].flat(),
+  );
+  return ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']
+    .filter((key) => configured.every((toleration) => valueAt(toleration, 'key') !== key))
+    .map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: DEAD_NODE_SECONDS }));
+}
+
+const STORE_VOLUME_LABEL = 'etcd.etcd.io/store-volume';
+
+/** Keeps all Pods that mount `claim` on one node. The scheduler ignores this affinity if no other such Pod is running. */
+function onNodeOfClaim(
+  { metadata, spec }: PodTemplate & { readonly spec: PodSpec },
+  claim: string | undefined,
+): PodTemplate {
+  if (claim === undefined) {
+    return { metadata, spec };
+  }
+
+  // The name of a PVC can be too long for a label.
+  const matchLabels = { [STORE_VOLUME_LABEL]: hash('sha256', claim).slice(0, 16) };
+  const { podAffinity } = spec.affinity ?? {};
+  const requiredDuringSchedulingIgnoredDuringExecution = [
+    podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels } },
+  ].flat();
+  const affinity = {
+    ...spec.affinity,
+    podAffinity: { ...podAffinity, requiredDuringSchedulingIgnoredDuringExecution },
+  };
   return {
-    metadata: { labels, annotations: Object.keys(annotations).length === 0 ? undefined : annotations },
-    spec: templates.reduce<PodSpec>(
-      (spec, template) => withTemplate(spec, template, pod.task),
-      specOf(pod, restartPolicy),
-    ),
+    metadata: { ...metadata, labels: { ...metadata?.labels, ...matchLabels } },
+    spec: { ...spec, affinity },
   };
 }
 
@@ -116,10 +174,22 @@ function specOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PodSpec {
     securityContext: POD_SECURITY,
     ...containersOf(pod),
     volumes: [
-      ...volumes.map(({ volume }) => volume),
+      ...volumes.map(({ volume }) => withClaimMetadata(volume, pod.commonMetadata)),
       ...(pod.etcdImage === undefined ? [] : ETCD_BINARIES_VOLUMES),
     ],
   };
+}
+
+function withClaimMetadata(volume: PodVolume, common: TemplateMetadata | undefined): PodVolume {
+  const claim = volume.ephemeral?.volumeClaimTemplate;
+  return claim === undefined || common === undefined
+    ? volume
+    : {
+        ...volume,
+        ephemeral: {
+          volumeClaimTemplate: { ...claim, metadata: withCommonMetadata(claim.metadata ?? {}, common) },
+        },
+      };
 }
 
 function containersOf(pod: JobPod): PodSpec {
@@ -161,10 +231,7 @@ function containerOf(pod: JobPod): Container {
 function withEtcdBinaries(
   image: string,
   task: Container,
-  {
-    settings,
-    configuredResources,
-  }: { readonly settings: ResourceSettings; readonly configuredResources: ConfiguredResources },
+  { settings, configuredResources }: JobPod,
 ): PodSpec {
   const provider: Container = {
     name: ETCD_CONTAINER,

@@ -9,7 +9,16 @@ import { jobNameOf } from './resolved-backup-spec.ts';
 export type PodSettings = Pick<EtcdBackupSpec, 'serviceAccountName' | 'podTemplate'>;
 
 /** Returns the settings for a run, a safety backup or a restore that uses the store of this EtcdBackup. */
-export function podSettingsOf(backup: { readonly name: string; readonly spec: EtcdBackupSpec }): PodSettings {
+export function podSettingsOf(backup: {
+  readonly name: string;
+  readonly spec: EtcdBackupSpec;
+  readonly isCarriedOut?: boolean;
+}): PodSettings {
+  // Admission does not check the author of the record of a run, so only its schedule can provide these settings.
+  if (backup.isCarriedOut) {
+    return {};
+  }
+
   const { podTemplate, ...spec } = backup.spec;
   // A cloud provider binds permissions to the name of a ServiceAccount, which can be the one that the operator created.
   const { serviceAccountName = usesPodIdentity(spec) ? jobNameOf({ backup }) : undefined } = spec;

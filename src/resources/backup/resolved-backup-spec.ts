@@ -1,7 +1,7 @@
 import type { PodVolume } from '../../adapters/kube/kubernetes-models.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
-import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
+import type { ResourceRequirements, TemplateMetadata } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { SourceMember } from '../../model/migration/migration-record.ts';
@@ -44,12 +44,18 @@ export type ResolvedBackup = {
     readonly storageClassName: string | undefined;
     /** The Pod settings of the members. Backup Pods inherit their placement and image pull Secrets. */
     readonly podTemplate: PodTemplateSpec | undefined;
+    readonly commonMetadata?: TemplateMetadata | undefined;
     readonly jobPodTemplate?: JobPodTemplate | undefined;
     /** The resources that the user set for the etcd containers. */
     readonly resources?: ResourceRequirements | undefined;
   };
+  /** The PVC of the store, if only one node at a time can mount it. */
+  readonly singleNodeClaim?: string | undefined;
   readonly settings: ResourceSettings;
 };
+
+/** A schedule has its RBAC objects before its cluster exists. */
+export type BackupOfCluster = Pick<ResolvedBackup, 'backup'> & Partial<Pick<ResolvedBackup, 'cluster'>>;
 
 /** Returns the name of the Job, its Role and RoleBinding, and its ServiceAccount unless the user provides one. */
 export function jobNameOf({ backup }: { readonly backup: { readonly name: string } }): string {
@@ -60,9 +66,10 @@ export function jobNameOf({ backup }: { readonly backup: { readonly name: string
  * Returns the metadata of a backup's objects. They are garbage collected after the EtcdBackup, without blocking its
  * deletion.
  */
-export function backupMetadata(resolved: Pick<ResolvedBackup, 'backup'>): AppliedMetadata {
-  const { backup } = resolved;
+export function backupMetadata(resolved: BackupOfCluster): AppliedMetadata {
+  const { backup, cluster } = resolved;
   return {
+    ...cluster?.commonMetadata,
     name: jobNameOf(resolved),
     namespace: backup.namespace,
     labels: backupLabels(resolved),
@@ -79,9 +86,10 @@ export function backupMetadata(resolved: Pick<ResolvedBackup, 'backup'>): Applie
   };
 }
 
-export function backupLabels({ backup }: Pick<ResolvedBackup, 'backup'>): Readonly<Record<string, string>> {
+export function backupLabels({ backup, cluster }: BackupOfCluster): Readonly<Record<string, string>> {
   const { clusterName } = backup.spec;
   return {
+    ...cluster?.commonMetadata?.labels,
     'app.kubernetes.io/name': 'etcd',
     'app.kubernetes.io/instance': clusterName,
     'app.kubernetes.io/component': 'backup',

@@ -53,7 +53,10 @@ export const CHECKED_ANNOTATION = 'etcd.etcd.io/checks';
 export function checkJob(resolved: ResolvedBackup): AppliedObject<Job> {
   const { backup, cluster } = resolved;
   const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'check' };
-  const annotations = { [CHECKED_ANNOTATION]: `${backup.generation} ${cluster.uid}` };
+  const annotations = {
+    ...cluster.commonMetadata?.annotations,
+    [CHECKED_ANNOTATION]: `${backup.generation} ${cluster.uid}`,
+  };
   const pod = {
     ...backupPod(resolved, 'check'),
     volumes: storeVolumes(backup.spec, backup.spec.encryption),
@@ -95,9 +98,8 @@ export function archiveDeployment(resolved: ResolvedBackup): AppliedObject<Deplo
     metadata: { ...metadata, name, labels },
     spec: {
       replicas: isPaused(resolved) ? 0 : 1,
-      // Two Pods would be harmless, but a volume might allow only one at a time. etcd retains the changes made in
-      // between.
-      strategy: { type: 'Recreate' },
+      // `Recreate` would wait for a Pod on a dead node. Two Pods are harmless, but a volume might allow only one.
+      strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
       selector: {
         matchLabels: { 'app.kubernetes.io/component': 'archive', 'app.kubernetes.io/instance': name },
       },

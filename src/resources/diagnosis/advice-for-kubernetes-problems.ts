@@ -1,6 +1,6 @@
 /**
  * The rows of the diagnosis table for problems that Kubernetes reports. Kubernetes names a cause, but not the field of
- * the EtcdCluster that fixes it. The patterns follow the wording of Kubernetes 1.34; older versions use the same.
+ * the EtcdCluster that fixes it.
  */
 import { AGENT_CONTAINER } from '../agent-container.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
@@ -88,6 +88,11 @@ export const KUBERNETES_ROWS = [
       'Let the namespace assign the user ID: set spec.podTemplate.spec.securityContext to {$patch: replace, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}.',
   },
   {
+    cause: 'PodFieldInvalid',
+    pattern: /failed to create typed patch object/,
+    advice: 'Correct or remove that field in spec.podTemplate or spec.jobPodTemplate.',
+  },
+  {
     cause: 'PriorityClassMissing',
     pattern: /no PriorityClass with name/,
     advice: 'Correct spec.podTemplate.priorityClassName.',
@@ -164,28 +169,32 @@ export const KUBERNETES_ROWS = [
     command: patchSpec(defaultRequestsPatch),
   },
   { cause: 'NodeResourceInsufficient', pattern: /Insufficient (\S+?)[.,]?(?: |$)/, ...NODES_TOO_SMALL },
-  // This row precedes the row for taints, because Kubernetes also taints a lost node.
-  {
-    cause: 'VolumeNodeUnavailable',
-    pattern: /volume node affinity conflict/,
-    summary: ({ subject }) => `${subject} cannot be scheduled: the node that has the volume is unavailable.`,
-    advice:
-      'The volume is bound to nodes that cannot run the Pod; bring one of those nodes back. If a node is permanently lost, run `kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`.',
-    command: LIST_NODES,
-  },
-  {
-    cause: 'TaintNotTolerated',
-    pattern: /untolerated taint/,
-    advice: 'Add a toleration to spec.podTemplate.tolerations, or add nodes without the taint.',
-  },
   {
     cause: 'SpreadUnsatisfiable',
     pattern: /anti-affinity rules|topology spread constraints/,
     advice: 'Add nodes, or relax spec.podTemplate.affinity and topologySpreadConstraints.',
   },
+  // The next rows match the sentences of `explainUnschedulable`. The scheduler also lists the nodes that could never run
+  // the Pod, so without access to the Nodes, a taint or a selector is the cause only if it excludes all of them.
+  {
+    cause: 'VolumeNodeUnavailable',
+    pattern: /The node of the volume is unavailable(: .*?)\.(?: |$)|volume(?:'s)? node affinity/i,
+    summary: ({ subject, captured = '' }) =>
+      `${subject} cannot be scheduled: the node that has the volume is unavailable${captured}.`,
+    advice:
+      'Bring that node back, or uncordon it. If the node is permanently lost, run `kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`. While the cluster has a quorum, the operator replaces the local volume of a Node that has this taint or no longer exists.',
+    command: LIST_NODES,
+  },
+  {
+    cause: 'TaintNotTolerated',
+    pattern:
+      /The Pod does not tolerate the taints|0\/(\d+) nodes are available: \1 node\S* had (?:untolerated )?taint/,
+    advice: 'Add a toleration to spec.podTemplate.tolerations, or add nodes without the taint.',
+  },
   {
     cause: 'NodeSelectorUnmatched',
-    pattern: /node affinity\/selector/,
+    pattern:
+      /node selector and affinity match no node|0\/(\d+) nodes are available: \1 [^,]*node affinity\/selector/,
     advice: 'Correct spec.podTemplate.nodeSelector or affinity, or add the matching labels to nodes.',
   },
   { cause: 'Unschedulable', reasons: ['Unschedulable'], command: LIST_NODES },

@@ -7,7 +7,7 @@ import { API_VOLUME, tlsVolumes } from '../backup/job-volumes.ts';
 import { uniqueNameEndingWith } from '../backup/run-name.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
-import { objectMetadata } from '../object-metadata.ts';
+import { objectMetadata, withCommonMetadata } from '../object-metadata.ts';
 import type { ResolvedSpec } from '../resolved-spec.ts';
 import { PLAIN } from '../tls-mode.ts';
 import {
@@ -38,7 +38,7 @@ export function defragCronJob(
   const metadata = objectMetadata(resolved, uniqueNameEndingWith(names.cluster, '-defrag'), 'defrag');
   const { 'app.kubernetes.io/version': _version, ...labels } = metadata.labels ?? {};
   const template: CronJobSpec['jobTemplate'] = {
-    metadata: { labels },
+    metadata: withCommonMetadata({ labels }, spec.commonMetadata),
     spec: jobSpecOf({
       task: 'defrag',
       labels: jobPodLabelsOf(names.cluster, metadata.name, 'defrag'),
@@ -47,6 +47,7 @@ export function defragCronJob(
       volumes: [API_VOLUME, ...tlsVolumes(names.cluster, tls)],
       defaultResources: BACKUP_RESOURCES,
       configuredResources: { own: undefined, etcd: spec.resources },
+      commonMetadata: spec.commonMetadata,
       podTemplate: spec.podTemplate,
       templates: [spec.jobPodTemplate],
       settings,

@@ -13,6 +13,7 @@ import type { AllEntries } from '../../model/restore/config-map-state.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
 import type { AppliedBy } from '../applied-by-annotation.ts';
 import type { TlsMode } from '../tls-mode.ts';
+import type { ObservedNode, Placement } from './node-placement.ts';
 
 /** An EtcdCluster in which every field has the type that the schema specifies. */
 export type TypedCluster = EtcdCluster & {
@@ -43,6 +44,8 @@ export type ObservedCluster = {
   readonly schedules?: readonly ObservedSchedule[];
   /** A sentence that describes what the operator's administrator must correct. */
   readonly advice?: string | undefined;
+  /** Undefined if the Nodes cannot be read. */
+  readonly nodes?: readonly ObservedNode[] | undefined;
 };
 
 export type ObservedStatefulSet = {
@@ -91,6 +94,9 @@ export type ObservedPod = {
   /** The TLS mode that the Pod was created for, from its annotation. */
   readonly tls: TlsMode;
   readonly nodeName: string | undefined;
+  /** Set if the Pod's node has stopped reporting. The container statuses are stale in that case. */
+  readonly isNodeLost?: boolean;
+  readonly placement?: Placement;
   readonly podIP: string | undefined;
   /** Why the Pod cannot run, as reported by Kubernetes, such as an image that does not exist. */
   readonly problem: PodProblem | undefined;
@@ -135,6 +141,7 @@ export type ObservedClaim = {
   readonly isMatched?: true;
   /** Whether the PVC was ever bound to a volume. A PVC that was never bound holds no data. */
   readonly hasVolume: boolean;
+  readonly volumeName?: string;
   /** The spec of the PVC. Set only while the PVC is unbound. */
   readonly pendingSpec?: ClaimSpec;
   /** Why the PVC is not bound, such as a StorageClass that does not exist, from a recent Event. */

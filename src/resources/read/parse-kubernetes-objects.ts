@@ -23,6 +23,7 @@ import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete-annotation.ts';
+import { readPlacement } from './node-placement.ts';
 import type { ObservedClaim, ObservedPod, ObservedRecord, ObservedStatefulSet } from './observed-cluster.ts';
 import { findPodProblem } from './why-pod-is-not-running.ts';
 
@@ -150,6 +151,9 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     (end) => end?.reason === 'OOMKilled',
   );
   const { deletionTimestamp } = metadata;
+  const isLost = isNodeLost(status?.conditions ?? []);
+  // The API server has validated these fields.
+  const placement = readPlacement(object as Pod);
   return {
     name: metadata.name,
     ordinal,
@@ -158,13 +162,15 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     deleting: isDeleting(metadata),
     // Kubernetes sets `deletionTimestamp` to the time of the request plus the grace period.
     ...(deletionTimestamp == null ? {} : { endsByMs: Date.parse(deletionTimestamp) }),
-    ready: etcd?.ready === true && !isNodeLost(status?.conditions ?? []),
+    ready: etcd?.ready === true && !isLost,
     etcdRuns: etcd?.state?.running != null,
     ...(oomKill?.finishedAt && { oomKillTime: oomKill.finishedAt }),
     revision: metadata.labels?.[REVISION_LABEL],
     version: versionIn(metadata.labels),
     tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),
     nodeName: spec?.nodeName,
+    ...(isLost && { isNodeLost: true }),
+    ...(placement && { placement }),
     podIP: status?.podIP,
     problem: status == null ? undefined : findPodProblem(status),
   };
@@ -172,12 +178,15 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
 
 /**
  * Returns whether the Pod's node is lost. The containers on a lost node keep their last status, so the Pod is marked as
- * not ready while all its containers are ready. A kubelet never reports this for a Pod without readiness gates.
+ * not ready while all its containers are ready. A kubelet reports this only for a readiness gate.
  */
 function isNodeLost(conditions: readonly PodCondition[]): boolean {
-  const statusOf = (type: string): string | undefined =>
-    conditions.find((condition) => condition.type === type)?.status;
-  return statusOf('Ready') !== 'True' && statusOf('ContainersReady') === 'True';
+  const [ready, containers] = ['Ready', 'ContainersReady'].map((name) =>
+    conditions.find(({ type }) => type === name),
+  );
+  return (
+    ready?.status !== 'True' && ready?.reason !== 'ReadinessGatesNotReady' && containers?.status === 'True'
+  );
 }
 
 const quantities = maybe(v.object({ storage: maybe(v.union([v.string(), v.number()])) }));
@@ -232,6 +241,7 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
           ? { isMatched: true }
           : {}),
         hasVolume,
+        ...(spec?.volumeName && { volumeName: spec.volumeName }),
         ...(hasVolume || spec == null ? {} : { pendingSpec: spec as ClaimSpec }),
         ...(Object.keys(ARGO_CD_NO_PRUNE_ANNOTATIONS).every(
           (name) => metadata.annotations?.[name] !== undefined,

@@ -1,6 +1,6 @@
 import type { Job, PolicyRule } from '../../adapters/kube/kubernetes-models.ts';
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
-import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
+import type { ResourceRequirements, TemplateMetadata } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
@@ -13,6 +13,8 @@ import { identityTemplateOf, storeOf } from '../backup/pod-cloud-identity.ts';
 import type { StoreConfig } from '../backup/store-config.ts';
 import { RESTORE_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf, MANAGED_BY, restoreLabelsOf } from '../labels.ts';
+import { jobPolicy } from '../network-policy.ts';
+import { withCommonMetadata } from '../object-metadata.ts';
 import type { ResourceSettings } from '../operator-wide-settings.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import {
@@ -49,6 +51,8 @@ export type ResolvedRestore = {
     /** The etcd image, whose binaries build the restored data. */
     readonly image: string;
     readonly tls: TlsMode;
+    readonly commonMetadata?: TemplateMetadata | undefined;
+    readonly hasNetworkPolicy?: boolean | undefined;
     readonly podTemplate: PodTemplateSpec | undefined;
     /** The resources that the user set for the etcd containers. */
     readonly resources?: ResourceRequirements | undefined;
@@ -58,6 +62,7 @@ export type ResolvedRestore = {
     readonly volumeSize: string;
     readonly storageClassName: string | undefined;
   };
+  readonly singleNodeClaim?: JobPod['singleNodeClaim'];
   readonly settings: ResourceSettings;
 };
 
@@ -73,10 +78,18 @@ export function targetDigestOf({ target, cluster, options }: ResolvedRestore): s
   return options?.stage ?? `${target.version} ${target.peerUrl} ${cluster.tls.client}`;
 }
 
-/** Builds the ServiceAccount, Role, RoleBinding and Job of a restore. */
+/** Builds the ServiceAccount, Role, RoleBinding and Job of a restore, and a NetworkPolicy if its cluster has none yet. */
 export function restoreObjects(resolved: ResolvedRestore): readonly AppliedObject[] {
-  const rules = restoreRules(resolved.restore.name);
-  return [...jobRbacObjects(metadataOf(resolved), resolved.serviceAccountName, rules), jobOf(resolved)];
+  const { restore, cluster, serviceAccountName, isReplacing } = resolved;
+  const metadata = restoreMetadata(resolved);
+  const podLabels = jobPodLabelsOf(cluster.name, metadata.name, 'restore');
+  return [
+    ...jobRbacObjects(metadata, serviceAccountName, restoreRules(restore.name)),
+    ...(cluster.hasNetworkPolicy && !isReplacing
+      ? [jobPolicy({ ...metadata, name: `${restore.name}.restore` }, podLabels, [])]
+      : []),
+    jobOf(resolved),
+  ];
 }
 
 /** Returns the RBAC rules of a restore Job, which may only report its status. */
@@ -91,11 +104,15 @@ export function restoreRules(restore: string): readonly PolicyRule[] {
   ];
 }
 
-function metadataOf({ restore, cluster }: ResolvedRestore): AppliedObject['metadata'] {
+type RestoreOfCluster = Pick<ResolvedRestore, 'restore'> & {
+  readonly cluster: Pick<ResolvedRestore['cluster'], 'name' | 'commonMetadata'>;
+};
+
+export function restoreMetadata({ restore, cluster }: RestoreOfCluster): AppliedObject['metadata'] {
   return {
     name: restoreJobNameOf(restore.name),
     namespace: restore.namespace,
-    labels: labelsOf(cluster.name),
+    ...withCommonMetadata({ labels: labelsOf(cluster.name) }, cluster.commonMetadata),
     ownerReferences: [
       {
         apiVersion: 'etcd.etcd.io/v1alpha1',
@@ -135,7 +152,10 @@ function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: { ...metadataOf(resolved), annotations: { [TARGET_ANNOTATION]: targetDigestOf(resolved) } },
+    metadata: {
+      ...restoreMetadata(resolved),
+      annotations: { ...cluster.commonMetadata?.annotations, [TARGET_ANNOTATION]: targetDigestOf(resolved) },
+    },
     spec: jobSpecOf({
       task: 'restore',
       labels: jobPodLabelsOf(cluster.name, restoreJobNameOf(restore.name), 'restore'),
@@ -154,6 +174,8 @@ function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
       defaultResources: RESTORE_RESOURCES,
       configuredResources: { own: resolved.resources, etcd: cluster.resources },
       ...(buildsData ? { etcdImage: cluster.image } : {}),
+      singleNodeClaim: resolved.singleNodeClaim,
+      commonMetadata: cluster.commonMetadata,
       podTemplate: cluster.podTemplate,
       templates: [identityTemplateOf(resolved.store), ...(resolved.templates ?? [])],
       settings,

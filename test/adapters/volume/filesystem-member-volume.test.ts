@@ -233,10 +233,12 @@ describe('data that a restore has quarantined', () => {
     );
   });
 
-  it('is moved back without leaving an unused download behind', async (t) => {
+  it('is moved back, and an unused download is reported until it is discarded', async (t) => {
     const { root, store, place } = await aDiscardedCopy(t);
     mkdirSync(join(root, 'restored', 'member'), { recursive: true });
     await store.restoreDiscardedData(relative(root, place));
+    assert.deepEqual(Object(await store.read(t.signal)).download, {});
+    await store.discardDownload();
     assert.deepEqual(readdirSync(root).toSorted(), ['data', 'quarantine', 'quorate.json']);
   });
 

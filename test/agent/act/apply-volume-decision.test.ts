@@ -13,6 +13,7 @@ import type { RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { moveToDataDirectory } from '../../../src/adapters/volume/move-data-directory.ts';
 import { fetchRestored } from '../../../src/agent/act/apply-volume-decision.ts';
 import type { RestoredDataLocation } from '../../../src/model/restored-data-location.ts';
 import { refusingOrigin, serveHttp, serveTcp } from '../../support/http-origin.ts';
@@ -58,12 +59,23 @@ describe('fetching the data of a backup', () => {
     mkdirSync(join(volume, 'restored', 'member', 'snap'), { recursive: true });
     writeFileSync(join(volume, 'restored', 'member', 'snap', 'db'), 'all the');
     writeFileSync(join(volume, 'restored', 'stray'), '');
-    const fetched = await fetchRestored(await aSource(t), into(volume), t.signal);
-    assert.deepEqual(fetched, { kind: 'fetched', place: 'restored' });
-    assert.deepEqual(readdirSync(join(volume, 'restored')), ['member']);
+    const source = await aSource(t);
+    const place = `restored/${source.listSha256}`;
+    assert.deepEqual(await fetchRestored(source, into(volume), t.signal), { kind: 'fetched', place });
+    assert.deepEqual(readdirSync(join(volume, 'restored')), [source.listSha256]);
     for (const [path, text] of Object.entries(FILES)) {
-      assert.equal(readFileSync(join(volume, 'restored', path), 'utf8'), text);
+      assert.equal(readFileSync(join(volume, place, path), 'utf8'), text);
     }
+  });
+
+  it('needs no server if the files are already there, until they have been installed', async (t) => {
+    const [volume, source] = [aVolume(t), await aSource(t)];
+    const unreachable = { ...source, url: 'no address' };
+    const fetched = await fetchRestored(source, into(volume), t.signal);
+    assert.deepEqual(await fetchRestored(unreachable, into(volume), t.signal), fetched);
+
+    await moveToDataDirectory(volume, Object(fetched).place);
+    await assert.rejects(fetchRestored(unreachable, into(volume), t.signal));
   });
 
   it('writes nothing if space is insufficient, and deletes leftovers before checking', async (t) => {
@@ -103,7 +115,7 @@ describe('fetching the data of a backup', () => {
     await assert.rejects(fetchRestored(short, into(volume), t.signal), /3 of 12 bytes/);
     assert.deepEqual(await fetchRestored(source, into(volume), t.signal), {
       kind: 'fetched',
-      place: 'restored',
+      place: `restored/${source.listSha256}`,
     });
   });
 });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { CHART_FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
 import { applySecret } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { currentRelease, earlierRelease } from '../support/earlier-release.ts';
+import { currentRelease, EARLIER_RELEASE, earlierRelease } from '../support/earlier-release.ts';
 import { ATOMIC, backupValues, type HelmRelease, NAME, openRelease } from '../support/helm-release.ts';
 import { signalContainer } from '../support/signal-container.ts';
 import type { Testbed } from '../support/testbed.ts';
@@ -118,7 +118,7 @@ e2eTest('a release goes through six incidents without losing a write', { minutes
 
 e2eTest(
   'a release of format 1 upgrades in place, with a leftover Job and a retired password',
-  { minutes: 20, skip: whyNotBuilt(CHART_FORMAT_1_COMMIT) },
+  { minutes: 20, lenient: EARLIER_RELEASE, skip: whyNotBuilt(CHART_FORMAT_1_COMMIT) },
   async (testbed) => {
     const release = await openRelease(testbed);
     release.use(await earlierRelease(testbed, CHART_FORMAT_1_COMMIT));

@@ -3,7 +3,12 @@
 import assert from 'node:assert/strict';
 import { FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { currentRelease, earlierRelease, installRelease } from '../support/earlier-release.ts';
+import {
+  currentRelease,
+  EARLIER_RELEASE,
+  earlierRelease,
+  installRelease,
+} from '../support/earlier-release.ts';
 import { assertEqualHashes, assertMembers } from '../support/oracle.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { withAuth } from '../support/security-mode.ts';
@@ -17,7 +22,7 @@ const ROLL_MS_MAX = 400_000;
 
 e2eTest(
   'clusters of format 1 are upgraded to this release and downgraded again, member by member, while clients write',
-  { minutes: 25, skip: whyNotBuilt(FORMAT_1_COMMIT) },
+  { minutes: 25, lenient: EARLIER_RELEASE, skip: whyNotBuilt(FORMAT_1_COMMIT) },
   async (testbed) => {
     const [before, current] = [await earlierRelease(testbed, FORMAT_1_COMMIT), currentRelease(testbed)];
     try {

@@ -3,7 +3,12 @@ import assert from 'node:assert/strict';
 import { RESTORE_FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
 import { beginRestore, keysOf, put, restore } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { currentRelease, earlierRelease, installRelease } from '../support/earlier-release.ts';
+import {
+  currentRelease,
+  EARLIER_RELEASE,
+  earlierRelease,
+  installRelease,
+} from '../support/earlier-release.ts';
 import {
   BACKED_UP,
   CURRENT,
@@ -17,7 +22,7 @@ import {
 for (const ending of ['completes', 'rolls back']) {
   e2eTest(
     `a restore that an operator of format 1 has started ${ending} after the upgrade`,
-    { minutes: 12, skip: whyNotBuilt(RESTORE_FORMAT_1_COMMIT) },
+    { minutes: 12, lenient: EARLIER_RELEASE, skip: whyNotBuilt(RESTORE_FORMAT_1_COMMIT) },
     async (testbed) => {
       const { space } = testbed;
       try {

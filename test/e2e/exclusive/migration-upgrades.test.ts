@@ -3,7 +3,12 @@
 import assert from 'node:assert/strict';
 import { CHART_FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { currentRelease, earlierRelease, installRelease } from '../support/earlier-release.ts';
+import {
+  currentRelease,
+  EARLIER_RELEASE,
+  earlierRelease,
+  installRelease,
+} from '../support/earlier-release.ts';
 import { runCommands } from '../support/manual-page.ts';
 import {
   assertMoved,
@@ -18,7 +23,7 @@ import { startClients } from '../support/unchanged-clients.ts';
 for (const ending of ['finished', 'aborted']) {
   e2eTest(
     `a migration that an earlier release has paused can be ${ending}`,
-    { minutes: 12, skip: whyNotBuilt(CHART_FORMAT_1_COMMIT) },
+    { minutes: 12, lenient: EARLIER_RELEASE, skip: whyNotBuilt(CHART_FORMAT_1_COMMIT) },
     async (testbed) => {
       try {
         await installRelease(testbed, await earlierRelease(testbed, CHART_FORMAT_1_COMMIT));

@@ -109,17 +109,12 @@ const rangeSchema = v.object({
 });
 
 /** Returns the content of a file on the backup volume, read by a Pod that mounts the volume. */
-export async function readFile({ space }: TestCluster, path: string): Promise<string> {
+export async function readFile({ space, testbed }: TestCluster, path: string): Promise<string> {
   const name = `reader-${randomBytes(3).toString('hex')}`;
-  const pods = JSON.parse(
-    await space.kubectl.must(['get', 'pods', '-l', 'app.kubernetes.io/component=database', '-o', 'json']),
-  );
-  const { items } = v.parse(podsSchema, pods);
-  const [image = ''] = items.flatMap(({ spec }) => spec.initContainers.map((container) => container.image));
   const reader = barePod(name, {
     containers: [
       {
-        ...bareContainer('reader', image, [
+        ...bareContainer('reader', testbed.facts.image, [
           '/bin/sh',
           '-c',
           `while read -r line; do echo "$line"; done < '${path}'`,
@@ -140,7 +135,3 @@ export async function readFile({ space }: TestCluster, path: string): Promise<st
   }
   return output;
 }
-
-const podsSchema = v.object({
-  items: v.array(v.object({ spec: v.object({ initContainers: v.array(v.object({ image: v.string() })) }) })),
-});

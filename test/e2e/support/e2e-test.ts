@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { RUN_LABEL, TEST_PREFIX } from '../../../scripts/e2e/clear-namespaces.ts';
 import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
+import { STRICT_LABEL, strictObjects } from '../../../scripts/e2e/strict-namespace.ts';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { certificatesBinding } from './certificates-binding.ts';
 import { openClusterAccess } from './cluster-access.ts';
@@ -26,6 +27,8 @@ export type E2eOptions = {
   readonly minutes: number;
   /** The number of namespaces that the test needs. Defaults to 1. */
   readonly namespaces?: number;
+  /** If set, the namespaces have no default-deny policy, no quota and no webhook, for this reason. */
+  readonly lenient?: string;
   /** If set, the test is skipped for this reason. */
   readonly skip?: string | undefined;
 };
@@ -48,7 +51,7 @@ export function e2eTest(title: string, options: E2eOptions, body: (testbed: Test
 async function runOnTestbed(
   t: TestContext,
   title: string,
-  { minutes, namespaces = 1 }: E2eOptions,
+  { minutes, namespaces = 1, lenient }: E2eOptions,
   body: (testbed: Testbed) => Promise<void>,
 ): Promise<void> {
   const facts = readRunFacts();
@@ -69,6 +72,8 @@ async function runOnTestbed(
       title,
       facts,
       names,
+      // No NetworkPolicy can select an operator that runs on this machine.
+      isStrict: lenient === undefined && facts.deployment !== undefined,
       folder,
       access,
       operator,
@@ -94,17 +99,20 @@ async function runOnTestbed(
   }
 }
 
-type TestbedParts = Pick<Testbed, 't' | 'facts' | 'folder' | 'access' | 'operator' | 'signal'> & {
+type TestbedParts = Pick<
+  Testbed,
+  't' | 'facts' | 'isStrict' | 'folder' | 'access' | 'operator' | 'signal'
+> & {
   readonly title: string;
   readonly names: readonly string[];
   readonly closing: AbortSignal;
 };
 
 async function openTestbed(parts: TestbedParts): Promise<Testbed> {
-  const { t, title, facts, names, folder, access, operator, signal, closing } = parts;
+  const { t, title, facts, isStrict, names, folder, access, operator, signal, closing } = parts;
   const kubectl = createKubectl(facts.kubectl, undefined, signal);
   const backstage = `${names[0]}-backstage`;
-  await kubectl.must(['create', '-f', '-'], { input: namespaceList(facts, names, backstage) });
+  await kubectl.must(['create', '-f', '-'], { input: namespaceList(parts, backstage) });
   await operator.start();
   const following = AbortSignal.any([closing, signal]);
   const spaces = await Promise.all(
@@ -124,7 +132,7 @@ async function openTestbed(parts: TestbedParts): Promise<Testbed> {
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     appendFileSync(join(facts.artefacts, 'notes.log'), `${title} [${seconds} s]: ${line}\n`);
   };
-  return { t, facts, backstage, space, spaces, kubectl, access, operator, signal, folder, note };
+  return { t, facts, isStrict, backstage, space, spaces, kubectl, access, operator, signal, folder, note };
 }
 
 function operatorFor(
@@ -138,14 +146,25 @@ function operatorFor(
     : deployedOperator(createKubectl(kubectl, deployment.namespace, signal), deployment.name);
 }
 
-function namespaceList({ run, deployment }: E2eRunInfo, names: readonly string[], backstage: string): string {
+function namespaceList(
+  { facts: { run, deployment }, names, isStrict }: TestbedParts,
+  backstage: string,
+): string {
   const namespace = (name: string, level: 'restricted' | 'privileged'): unknown => ({
     apiVersion: 'v1',
     kind: 'Namespace',
-    metadata: { name, labels: { [RUN_LABEL]: run, 'pod-security.kubernetes.io/enforce': level } },
+    metadata: {
+      name,
+      labels: {
+        [RUN_LABEL]: run,
+        [STRICT_LABEL]: String(isStrict && name !== backstage),
+        'pod-security.kubernetes.io/enforce': level,
+      },
+    },
   });
   const items = [
     ...names.map((name) => namespace(name, 'restricted')),
+    ...(isStrict ? names.flatMap(strictObjects) : []),
     namespace(backstage, 'privileged'),
     ...(deployment === undefined ? [] : names.map((name) => certificatesBinding(name, deployment))),
   ];

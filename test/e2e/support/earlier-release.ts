@@ -47,3 +47,6 @@ export async function installRelease({ kubectl }: Testbed, { image, manifests }:
     timeoutMs: ROLLOUT_SECONDS_MAX * 1_500,
   });
 }
+
+/** The reason for a lenient namespace. */
+export const EARLIER_RELEASE = 'earlier releases do not run in a strict namespace';

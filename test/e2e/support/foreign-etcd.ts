@@ -1,6 +1,7 @@
 /** etcd clusters that quorate does not manage, laid out as other charts and operators lay them out. */
 
 import assert from 'node:assert/strict';
+import { HELPER_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
 import { REPOSITORY_DEFAULT } from '../../../src/api/validation/image-rules.ts';
 import { bareContainer } from './bare-pod.ts';
 import { applySecret } from './certificate-fixtures.ts';
@@ -144,7 +145,7 @@ function imageOf({ version }: Layout): string {
 
 export function objectsOf(layout: Layout, namespace: string, pods: readonly string[]): readonly unknown[] {
   const { name, headless, size, claim, isBare } = layout;
-  const labels = { app: name };
+  const labels = { app: name, [HELPER_LABEL]: name };
   const ports = [
     { name: 'client', port: 2379, targetPort: 'client' },
     { name: 'peer', port: 2380 },

@@ -150,7 +150,8 @@ function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = 
 
 function assertWarnings({ testbed, space }: TestCluster, { warnings = [] }: Expected): void {
   const events = space.view.events();
-  const excused = excusedWarnings(space.logs.lines('etcd'));
+  // The scheduler only prefers to spread the members.
+  const excused = [...excusedWarnings(space.logs.lines('etcd')), { reason: 'SharedFailureDomain' }];
   const { failing, other } = sortWarnings(events, [...excused, ...warnings]);
   assert.deepEqual(eventLines(failing).split('\n').slice(0, -1), [], 'unexpected Warning Events');
   for (const [reason, [first, ...more]] of Map.groupBy(other, (event) => event.reason)) {

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { INJECTED, MIRROR } from '../../../scripts/kube/mutate-pod.ts';
 
 /** One container of a Pod, init containers included. */
 export type ContainerView = {
@@ -87,7 +88,7 @@ export function podView(object: unknown): PodView {
     containers: [
       ...initContainerStatuses.map((each) => containerView(each, true)),
       ...containerStatuses.map((each) => containerView(each, false)),
-    ],
+    ].filter(({ name }) => !name.startsWith(INJECTED)),
   };
 }
 
@@ -105,7 +106,7 @@ function containerView(container: v.InferOutput<typeof containerSchema>, init: b
     name,
     init,
     id: (container.containerID ?? '').replace(/^[a-z-]+:\/\//, ''),
-    image: container.image ?? '',
+    image: (container.image ?? '').replace(MIRROR, ''),
     restarts: restartCount,
     ready,
     state: kind,

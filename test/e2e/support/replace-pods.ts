@@ -1,4 +1,5 @@
 import type { TestCluster } from './test-cluster.ts';
+import type { TestNamespace } from './testbed.ts';
 
 /**
  * Deletes Pods with one command, and waits until they are re-created. If `claims` is true, also deletes their PVCs.
@@ -21,4 +22,11 @@ export async function replacePods(
       return pod !== undefined && pod.uid !== before.get(name);
     }),
   );
+}
+
+/** Asks whether Kubernetes would evict the Pod, as in a drain. Returns the refusal, or an empty text. */
+export async function requestEviction({ kubectl, namespace }: TestNamespace, name: string): Promise<string> {
+  const input = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } });
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction?dryRun=All`;
+  return (await kubectl.run(['create', `--raw=${path}`, '-f', '-'], { input })).stderr;
 }

@@ -65,9 +65,9 @@ export async function templateOf(
   return { storage: STORAGE, ...(await secureSpec(testbed, space, name, spec)) };
 }
 
-/** Adds the security mode of this run to the spec, and creates a password Secret if the mode needs one. */
+/** Adds the security mode of this run and the manual's setting for a strict namespace. Creates any password Secret. */
 async function secureSpec(
-  { facts }: Testbed,
+  { facts, isStrict }: Testbed,
   space: TestNamespace,
   name: string,
   spec: EtcdClusterSpec,
@@ -76,7 +76,7 @@ async function secureSpec(
   if (full.security?.auth?.enabled === true) {
     await ensureUserPassword(space, name);
   }
-  return full;
+  return isStrict ? { ...full, security: { networkPolicy: true, ...full.security } } : full;
 }
 
 /** Returns the manifest that `applyCluster` applies. */

@@ -19,6 +19,8 @@ export type TestNamespace = {
 export type Testbed = {
   readonly t: TestContext;
   readonly facts: E2eRunInfo;
+  /** Whether the namespaces deny traffic by default, have a quota, and have their Pods changed by a webhook. */
+  readonly isStrict: boolean;
   /** The privileged namespace for helper Pods that are not under test. */
   readonly backstage: string;
   /** The first namespace, for tests that need only one. */

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import type { StoreSettings } from '../../../src/adapters/backup-store/store-settings.ts';
 import type { BackupStore as ApiStore } from '../../../src/api/types/backup-store.ts';
-import { readSecrets, storeSettingsOf } from '../../../src/jobs/job-runtime/open-job-store.ts';
+import {
+  proxyExceptionFor,
+  readSecrets,
+  storeSettingsOf,
+} from '../../../src/jobs/job-runtime/open-job-store.ts';
 import { SECRETS_PATH, secretSourcesOf } from '../../../src/resources/backup/credential-mount-paths.ts';
 import { storeVolumes } from '../../../src/resources/backup/job-volumes.ts';
 import type { StoreConfig } from '../../../src/resources/backup/store-config.ts';
@@ -89,4 +93,17 @@ describe('the Secret of a store', () => {
       encryption: { algorithm: 'aws:kms', kmsKeyId: 'k' },
     });
   });
+});
+
+it('only a store in the Kubernetes cluster bypasses the proxy', () => {
+  const exceptionsFor = (host: string) =>
+    proxyExceptionFor(
+      { storageType: 'S3', s3: { bucket: 'b', endpoint: `http://${host}:9000` } },
+      { NO_PROXY: 'localhost' },
+    )['no_proxy'];
+  assert.deepEqual(['minio', 'minio.ops.svc', 's3.example'].map(exceptionsFor), [
+    'localhost,minio',
+    'localhost,minio.ops.svc',
+    undefined,
+  ]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, test } from 'node:test';
 import type { BackupDeps, Workloads } from '../../../src/operator/backup/controller-dependencies.ts';
-import { applyOwned, removeOwnedObject } from '../../../src/operator/backup/owned-objects.ts';
+import { applyBackupObjects, removeOwnedObject } from '../../../src/operator/backup/owned-objects.ts';
 import { backupRbacObjects } from '../../../src/resources/backup/backup-rbac.ts';
 import { DEPLOYMENT } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
@@ -17,7 +17,7 @@ async function reasonAfter(message: string): Promise<string | undefined> {
   } as unknown as BackupDeps;
   const resolved = aResolvedBackup();
   const backup = resolved.backup as CachedBackup;
-  const problem = await applyOwned(
+  const problem = await applyBackupObjects(
     deps,
     backup,
     backupRbacObjects(resolved),

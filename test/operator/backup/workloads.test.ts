@@ -85,6 +85,15 @@ describe('the operator', () => {
   const cleanup = (status: object, minor = 34, spec = {}) =>
     planCleanup(aPod(status, { spec }), minor, NOW_MS).kind;
 
+  it('ends a Job whose Pod does not terminate, as on a dead node', () => {
+    const deleted = (phase: string, agoMs: number) =>
+      planCleanup({ ...aPod({ phase }), isDeleted: true, endsByMs: NOW_MS - agoMs }, 34, NOW_MS).kind;
+    assert.deepEqual(
+      [deleted('Running', 0), deleted('Running', 60_000), deleted('Failed', 60_000)],
+      ['wait', 'delete-job', 'none'],
+    );
+  });
+
   it('ends a Job whose sidecar outlives its task, and lets a failed attempt be retried', () => {
     assert.deepEqual(
       [0, 1, 3].map((code) => cleanup(exited('Running', code))),

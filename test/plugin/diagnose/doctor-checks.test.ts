@@ -47,7 +47,22 @@ describe('doctor', () => {
       'warning',
     ],
     'a missing StorageClass': ['StorageClass', { spec: { storage: { storageClassName: 'x' } } }, 'bad'],
-    'a deny-all NetworkPolicy': ['policies', { closingPolicies: ['deny'] }, 'bad'],
+    'denied ingress': [
+      'policies',
+      { policies: [{ metadata: { name: 'deny', namespace: 'prod' }, spec: { policyTypes: ['Ingress'] } }] },
+      'bad',
+    ],
+    'denied egress': [
+      'policies',
+      { policies: [{ metadata: { name: 'deny', namespace: 'prod' }, spec: { policyTypes: ['Egress'] } }] },
+      'bad',
+    ],
+    'unreadable NetworkPolicies': ['policies', { policies: undefined }, 'unknown'],
+    'an unreadable log': ['ports', { unreadLogs: ['demo-1'] }, 'unknown'],
+    'unreadable Pods': ['quorum', { pods: undefined }, 'unknown'],
+    'unreadable Nodes': ['placement', { nodes: undefined }, 'unknown'],
+    'unreadable EtcdBackups': ['Secrets', { unseen: ['etcdbackups: forbidden'] }, 'unknown'],
+    'no report of a database': ['space', { status: { members: [] } }, 'unknown'],
     'a late backup': [
       'backups',
       { status: { conditions: [aCondition('BackupReady', 'False', 'BackupLate')] } },

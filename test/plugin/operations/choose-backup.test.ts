@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildManualBackup, findTemplateBackup } from '../../../src/plugin/operations/choose-backup.ts';
+import { podSettingsOf } from '../../../src/resources/backup/pod-cloud-identity.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 
 function aBackup(name: string, spec: object, status: object = {}): CachedBackup {
@@ -41,4 +42,10 @@ test('a manual backup uses the store of the schedule, or else of the latest back
     local: { claimName: 'nightly' },
     compression: true,
   });
+});
+
+test('the record of a run provides neither a default store nor Pod settings', () => {
+  const run = { ...aBackup('forged', { serviceAccountName: 'admin' }), isCarriedOut: true };
+  assert.equal(findTemplateBackup([run]), undefined);
+  assert.deepEqual(podSettingsOf(run), {});
 });

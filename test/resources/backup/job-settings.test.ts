@@ -53,7 +53,10 @@ describe('the Pods of Jobs', () => {
         [],
       );
       assert.equal(pod.metadata.labels['sidecar.istio.io/inject'], 'false');
-      assert.deepEqual(pod.metadata.annotations, { 'linkerd.io/inject': 'disabled' });
+      assert.deepEqual(pod.metadata.annotations, {
+        'kubectl.kubernetes.io/default-container': pod.metadata.labels['app.kubernetes.io/component'],
+        'linkerd.io/inject': 'disabled',
+      });
     }
   });
 

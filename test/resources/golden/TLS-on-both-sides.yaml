@@ -247,7 +247,6 @@ metadata:
       blockOwnerDeletion: true
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: etcd
@@ -284,6 +283,9 @@ spec:
   policyTypes:
     - Ingress
   ingress:
+    - ports:
+        - port: 2379
+          protocol: TCP
     - from:
         - podSelector:
             matchLabels:
@@ -323,12 +325,53 @@ spec:
         - port: 2383
           protocol: TCP
     - ports:
-        - port: 2379
-          protocol: TCP
         - port: 2381
           protocol: TCP
         - port: 2386
           protocol: TCP
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: demo.jobs
+  namespace: shop
+  labels:
+    app.kubernetes.io/name: etcd
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/component: database
+    etcd.etcd.io/cluster: demo
+    app.kubernetes.io/managed-by: quorate
+    app.kubernetes.io/version: 3.6.16
+  ownerReferences:
+    - apiVersion: etcd.etcd.io/v1alpha1
+      kind: EtcdCluster
+      name: demo
+      uid: 9d3c1c3e-5f0a-4e0e-9c57-0c1c0f0e5a11
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  podSelector:
+    matchLabels:
+      etcd.etcd.io/target-cluster: demo
+  policyTypes:
+    - Ingress
+    - Egress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: etcd
+              app.kubernetes.io/instance: demo
+              app.kubernetes.io/component: database
+              etcd.etcd.io/cluster: demo
+      ports:
+        - port: 2384
+          protocol: TCP
+    - ports:
+        - port: 2385
+          protocol: TCP
+  egress:
+    - {}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -551,6 +594,8 @@ spec:
               value: $(QUORATE_MEMORY_MIB)000000
             - name: GOTRACEBACK
               value: none
+            - name: NO_PROXY
+              value: "*"
           ports:
             - name: client
               containerPort: 2379

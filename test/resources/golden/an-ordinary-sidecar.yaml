@@ -243,7 +243,6 @@ metadata:
       blockOwnerDeletion: true
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: etcd
@@ -459,6 +458,8 @@ spec:
               value: $(QUORATE_MEMORY_MIB)000000
             - name: GOTRACEBACK
               value: none
+            - name: NO_PROXY
+              value: "*"
           ports:
             - name: client
               containerPort: 2379

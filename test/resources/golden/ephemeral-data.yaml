@@ -242,8 +242,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
 spec:
-  maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  maxUnavailable: 0
   selector:
     matchLabels:
       app.kubernetes.io/name: etcd
@@ -444,6 +443,8 @@ spec:
               value: $(QUORATE_MEMORY_MIB)000000
             - name: GOTRACEBACK
               value: none
+            - name: NO_PROXY
+              value: "*"
           ports:
             - name: client
               containerPort: 2379

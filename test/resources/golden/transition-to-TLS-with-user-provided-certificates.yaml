@@ -247,7 +247,6 @@ metadata:
       blockOwnerDeletion: true
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: etcd
@@ -474,6 +473,8 @@ spec:
               value: $(QUORATE_MEMORY_MIB)000000
             - name: GOTRACEBACK
               value: none
+            - name: NO_PROXY
+              value: "*"
           ports:
             - name: client
               containerPort: 2379

@@ -45,9 +45,14 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
     },
     volume: {
       ...ports.volume,
+      discardDownload: async () => {
+        pod.volume.fetched = null;
+      },
       read: async (...args) => {
-        const volume = await ports.volume.read(...args);
-        const { data } = pod.volume;
+        const found = await ports.volume.read(...args);
+        const { data, fetched } = pod.volume;
+        const listSha256 = fetched && stage.copies.get(fetched.clusterId)?.listSha256;
+        const volume = listSha256 ? { ...found, download: { listSha256 } } : found;
         if (data === null || volume.kind !== 'readable') {
           return volume;
         }
@@ -62,6 +67,10 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
       },
     },
     fetchRestored: async ({ url, listSha256 }, signal) => {
+      if (pod.volume.fetched && stage.copies.get(pod.volume.fetched.clusterId)?.listSha256 === listSha256) {
+        return { kind: 'fetched', place: 'restored' };
+      }
+      pod.volume.fetched = null;
       await ports.clock.pause(world.random.between(100, 4_000), signal);
       const copy = [...stage.copies.values()].find(
         (each) => each.url === url && each.listSha256 === listSha256 && each.endedAtMs === undefined,
@@ -75,6 +84,7 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
       const dir = { ...copy.dir, key: world.etcd.nextKey++, log: [...copy.dir.log] };
       truthOf(world, dir.clusterId).ranOn.set(dir.memberId, dir.key);
       pod.volume.fetched = dir;
+      copy.wasDownloaded = true;
       return { kind: 'fetched', place: 'restored' };
     },
   };

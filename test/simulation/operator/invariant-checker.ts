@@ -15,6 +15,7 @@ export type Invariant =
   | 'revisionNeverDecreases'
   | 'runsAtMostOnce'
   | 'checksComeFirst'
+  | 'dataArrivesFirst'
   | 'copyStaysIsolated'
   | 'newerLogKept'
   | 'staleDataStaysStopped'
@@ -191,6 +192,9 @@ export class InvariantChecker {
       (faults.areVolumesSmall && copy.bytes > 4e9 && world.kube.api.pods.some((pod) => pod?.isRunning));
     if (spec.dryRun || (isPointless && !this.#stage.mayLoseQuorum)) {
       this.#fail('checksComeFirst', `the members are stopped for ${JSON.stringify(spec)}`);
+    }
+    if (!this.#stage.mayLoseQuorum && !copy.wasDownloaded) {
+      this.#fail('dataArrivesFirst', 'the members are stopped before any of them has the restored data');
     }
     if ((this.#used.get(requestOf(copy.restore)) ?? metadata.uid) !== metadata.uid) {
       this.#fail('runsAtMostOnce', `${metadata.name} runs although it has already run or was canceled`);

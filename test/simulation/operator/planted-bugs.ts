@@ -51,6 +51,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     focus: { ...RUNNING, hasSchedule: true, actions: ['evictJob'] },
   },
   {
+    name: 'the members stop before the seed has downloaded the data',
+    edit: ['model/restore/restore-state-machine.ts', 'delivering !== undefined', 'false'],
+    breaks: 'dataArrivesFirst',
+    focus: { ...RUNNING, first: 'replace', actions: [] },
+  },
+  {
     name: 'the next Pod of a Job may restore a newer backup',
     edit: ['model/restore-progress-record.ts', 'a.revision === b.revision', 'true'],
     breaks: 'selectionIsKept',

@@ -26,6 +26,7 @@ export type Copy = {
   readonly revisionOffset: number;
   /** When the Pod stopped serving. */
   endedAtMs: number | undefined;
+  wasDownloaded?: true;
 };
 
 export type Stage = {

@@ -118,8 +118,9 @@ spec:
                         +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                       message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
                         day, or set suspend to true to pause a backup schedule"
-                    - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                        timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                    - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                        !self.matches('=Local( |$)') &&
+                        timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >= 0)"
                       message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
                         Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
                         correct the time zone"
@@ -179,8 +180,9 @@ spec:
                             +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
                           message: "drill.schedule specifies a day that does not exist in its month, so it would never run: choose
                             another day, or set suspend to true to pause a backup schedule"
-                        - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
-                            timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                        - rule: "!self.matches('=[^ ]') || (self.matches('^ *[^= ]+=[A-Z][A-Za-z0-9+_/-]*( |$)') &&
+                            !self.matches('=Local( |$)') &&
+                            timestamp('2020-01-01T00:00:00Z').getHours(self.findAll('[^= ]+', 2)[1]) >= 0)"
                           message: "CRON_TZ in drill.schedule must be an IANA time zone with exact capitalization, such as
                             Europe/Berlin, Asia/Shanghai or UTC, and not an offset such as UTC+8 or an
                             abbreviation such as CEST: correct the time zone"

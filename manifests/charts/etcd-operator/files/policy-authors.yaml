@@ -21,11 +21,14 @@ variables:
   - name: isReplace
     expression: has(object.spec.restoreType) && object.spec.restoreType == 'Replace'
   - name: isRun
-    expression: "!has(object.spec.schedule) && has(object.metadata.annotations) && 'etcd.etcd.io/job' in
-      object.metadata.annotations"
+    expression: oldObject == null && !has(object.spec.schedule) && has(object.metadata.annotations) &&
+      'etcd.etcd.io/job' in object.metadata.annotations &&
+      authorizer.group('etcd.etcd.io').resource('etcdbackups').subresource('status').namespace(request.namespace).check('patch').allowed()
   - name: isUnchanged
-    expression: oldObject != null && object.spec == oldObject.spec && !(!has(oldObject.spec.schedule) &&
-      has(oldObject.metadata.annotations) && 'etcd.etcd.io/job' in oldObject.metadata.annotations)
+    expression: oldObject != null && object.spec == oldObject.spec && (!(!has(oldObject.spec.schedule) &&
+      has(oldObject.metadata.annotations) && 'etcd.etcd.io/job' in oldObject.metadata.annotations) ||
+      (!has(object.spec.schedule) && has(object.metadata.annotations) && 'etcd.etcd.io/job' in
+      object.metadata.annotations))
 validations:
   - expression: "!variables.isRestore || variables.isReplace ||
       authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).check('create').\

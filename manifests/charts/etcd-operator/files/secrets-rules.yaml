@@ -5,4 +5,4 @@
 # Requests certificates from cert-manager if `spec.security.tls.issuerRef` is set.
 - apiGroups: [cert-manager.io]
   resources: [certificates]
-  verbs: [create, patch]
+  verbs: [get, create, patch]

@@ -1,4 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- $rules := .Files.Get "files/network-flows.yaml" | fromYaml }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -15,19 +16,14 @@ spec:
   {{- if or .Values.metrics.enabled .Values.admission.webhook.enabled }}
   ingress:
     {{- if .Values.metrics.enabled }}
-    - ports:
-        - port: metrics
-          protocol: TCP
+    {{- toYaml $rules.metrics | nindent 4 }}
       {{- with .Values.networkPolicy.metricsFrom }}
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
     {{- if .Values.admission.webhook.enabled }}
-    # From the API server, which a selector cannot match.
-    - ports:
-        - port: webhook
-          protocol: TCP
+    {{- toYaml $rules.webhook | nindent 4 }}
     {{- end }}
   {{- end }}
   egress:
@@ -37,20 +33,5 @@ spec:
         - port: {{ . }}
           protocol: TCP
         {{- end }}
-    # To the members: etcd, to manage users and roles, and the agents.
-    - ports:
-        - port: 2379
-          protocol: TCP
-        - port: 2382
-          protocol: TCP
-        - port: 2383
-          protocol: TCP
-    # To DNS. A NetworkPolicy matches the port of the Pod behind the Service, which is 5353 on OpenShift.
-    - ports:
-        {{- range list 53 5353 }}
-        - port: {{ . }}
-          protocol: UDP
-        - port: {{ . }}
-          protocol: TCP
-        {{- end }}
+    {{- toYaml $rules.egress | nindent 4 }}
 {{- end }}

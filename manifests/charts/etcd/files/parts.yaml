@@ -359,6 +359,8 @@ pods:
               value: "$(QUORATE_MEMORY_MIB)000000"
             - name: "GOTRACEBACK"
               value: "none"
+            - name: "NO_PROXY"
+              value: "*"
           ports:
             - name: "client"
               containerPort: __PORT_client__
@@ -642,6 +644,8 @@ pods:
               value: "$(QUORATE_MEMORY_MIB)000000"
             - name: "GOTRACEBACK"
               value: "none"
+            - name: "NO_PROXY"
+              value: "*"
           ports:
             - name: "client"
               containerPort: __PORT_client__
@@ -959,6 +963,8 @@ pods:
               value: "$(QUORATE_MEMORY_MIB)000000"
             - name: "GOTRACEBACK"
               value: "none"
+            - name: "NO_PROXY"
+              value: "*"
           ports:
             - name: "client"
               containerPort: __PORT_client__
@@ -1141,19 +1147,12 @@ peerPorts:
     appProtocol: "https"
 jobs:
   plain:
-    backoffLimit: 6
     activeDeadlineSeconds: 21600
-    podFailurePolicy:
-      rules:
-        - action: "FailJob"
-          onExitCodes:
-            containerName: "job"
-            operator: "In"
-            values:
-              - 3
     template:
       metadata:
         labels: {}
+        annotations:
+          kubectl.kubernetes.io/default-container: "job"
       spec:
         restartPolicy: "Never"
         serviceAccountName: ""
@@ -1178,7 +1177,11 @@ jobs:
               - "--optimize-for-size"
               - "/app/bin/backup.cjs"
               - "job"
-            env: []
+            env:
+              - name: "QUORATE_POD_NAME"
+                valueFrom:
+                  fieldRef:
+                    fieldPath: "metadata.name"
             resources:
               requests:
                 cpu: "50m"
@@ -1208,20 +1211,24 @@ jobs:
                     items:
                       - key: "ca.crt"
                         path: "ca.crt"
+        terminationGracePeriodSeconds: 0
+        tolerations:
+          - key: "node.kubernetes.io/not-ready"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+          - key: "node.kubernetes.io/unreachable"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+    completionMode: "Indexed"
   restore:
-    backoffLimit: 6
     activeDeadlineSeconds: 21600
-    podFailurePolicy:
-      rules:
-        - action: "FailJob"
-          onExitCodes:
-            containerName: "job"
-            operator: "In"
-            values:
-              - 3
     template:
       metadata:
         labels: {}
+        annotations:
+          kubectl.kubernetes.io/default-container: "job"
       spec:
         restartPolicy: "Never"
         serviceAccountName: ""
@@ -1297,6 +1304,10 @@ jobs:
               - "/app/bin/backup.cjs"
               - "job"
             env:
+              - name: "QUORATE_POD_NAME"
+                valueFrom:
+                  fieldRef:
+                    fieldPath: "metadata.name"
               - name: "QUORATE_POD_IP"
                 valueFrom:
                   fieldRef:
@@ -1349,8 +1360,18 @@ jobs:
             emptyDir:
               medium: "Memory"
               sizeLimit: "1Mi"
+        terminationGracePeriodSeconds: 0
+        tolerations:
+          - key: "node.kubernetes.io/not-ready"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+          - key: "node.kubernetes.io/unreachable"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+    completionMode: "Indexed"
   prepare:
-    backoffLimit: 6
     activeDeadlineSeconds: 300
     podFailurePolicy:
       rules:
@@ -1363,6 +1384,8 @@ jobs:
     template:
       metadata:
         labels: {}
+        annotations:
+          kubectl.kubernetes.io/default-container: "job"
       spec:
         restartPolicy: "Never"
         serviceAccountName: ""
@@ -1387,7 +1410,11 @@ jobs:
               - "--optimize-for-size"
               - "/app/bin/backup.cjs"
               - "job"
-            env: []
+            env:
+              - name: "QUORATE_POD_NAME"
+                valueFrom:
+                  fieldRef:
+                    fieldPath: "metadata.name"
             resources:
               requests:
                 cpu: "50m"
@@ -1417,6 +1444,93 @@ jobs:
                     items:
                       - key: "ca.crt"
                         path: "ca.crt"
+        tolerations:
+          - key: "node.kubernetes.io/not-ready"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+          - key: "node.kubernetes.io/unreachable"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+    completionMode: "Indexed"
+network:
+  clients:
+    ports:
+      - port: __PORT_client__
+        protocol: "TCP"
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              etcd.etcd.io/cluster: "__NAME__"
+        - podSelector:
+            matchLabels:
+              etcd.etcd.io/chart-job: "__NAME__"
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/managed-by: "quorate"
+      ports:
+        - port: __PORT_client__
+          protocol: "TCP"
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/managed-by: "quorate"
+      ports:
+        - port: __PORT_peer__
+          protocol: "TCP"
+    - ports:
+        - port: __PORT_metrics__
+          protocol: "TCP"
+        - port: 2386
+          protocol: "TCP"
+  egress:
+    - to:
+        - podSelector:
+            matchLabels:
+              etcd.etcd.io/cluster: "__NAME__"
+        - podSelector:
+            matchLabels:
+              etcd.etcd.io/chart-job: "__NAME__"
+    - ports:
+        - port: 53
+          protocol: "UDP"
+        - port: 53
+          protocol: "TCP"
+        - port: 5353
+          protocol: "UDP"
+        - port: 5353
+          protocol: "TCP"
+    - ports:
+        - port: 443
+          protocol: "TCP"
+        - port: 6443
+          protocol: "TCP"
+        - port: 8443
+          protocol: "TCP"
+    - to:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/managed-by: "quorate"
+  jobs:
+    podSelector:
+      matchLabels:
+        etcd.etcd.io/chart-job: "__NAME__"
+    policyTypes:
+      - "Ingress"
+      - "Egress"
+    ingress:
+      - from:
+          - podSelector:
+              matchLabels:
+                etcd.etcd.io/cluster: "__NAME__"
+        ports:
+          - port: 2384
+            protocol: "TCP"
+    egress:
+      - {}
 tlsVolumes:
   - volume:
       name: "tls-agent"
@@ -1591,6 +1705,24 @@ rules:
         - "update"
   prepare:
     - apiGroups:
+        - "batch"
+      resources:
+        - "jobs"
+      verbs:
+        - "patch"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      verbs:
+        - "get"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      verbs:
+        - "patch"
+    - apiGroups:
         - ""
       resources:
         - "persistentvolumeclaims"
@@ -1660,24 +1792,25 @@ rules:
         - "get"
         - "update"
         - "delete"
+  setup:
+    - apiGroups:
+        - "batch"
+      resources:
+        - "jobs"
+      verbs:
+        - "patch"
     - apiGroups:
         - ""
       resources:
         - "pods"
-      resourceNames:
-        - "__NAME__-0"
-        - "__NAME__-1"
-        - "__NAME__-2"
-        - "__NAME__-3"
-        - "__NAME__-4"
-        - "__NAME__-5"
-        - "__NAME__-6"
-        - "__NAME__-7"
-        - "__NAME__-8"
       verbs:
         - "get"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      verbs:
         - "patch"
-  setup:
     - apiGroups:
         - ""
       resources:
@@ -1754,15 +1887,39 @@ rules:
         - "__NAME__-7"
         - "__NAME__-8"
       verbs:
-        - "get"
         - "delete"
   backup:
+    - apiGroups:
+        - "batch"
+      resources:
+        - "jobs"
+      verbs:
+        - "patch"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      verbs:
+        - "get"
     - apiGroups:
         - ""
       resources:
         - "configmaps"
       resourceNames:
         - "__NAME__-formation"
+      verbs:
+        - "get"
+  defrag:
+    - apiGroups:
+        - "batch"
+      resources:
+        - "jobs"
+      verbs:
+        - "patch"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
       verbs:
         - "get"
 certificates:

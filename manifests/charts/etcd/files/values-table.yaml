@@ -562,12 +562,12 @@ rows:
           - "privateKey"
   networkPolicy:
     kind: "section"
-    description: "A NetworkPolicy that closes the peer and agent ports to other Pods."
+    description: "NetworkPolicies that allow the connections of the members and the Jobs, and close the peer and agent ports to other Pods."
     switch: "enabled"
     rows:
       enabled:
         kind: "honored"
-        description: "Whether to create the NetworkPolicy."
+        description: "Whether to create the NetworkPolicies."
         type: "boolean"
         default: true
         isNullable: true
@@ -594,7 +594,7 @@ rows:
         default: []
       allowExternalEgress:
         kind: "honored"
-        description: "If false, members can reach only each other, the Jobs, DNS, and the usual ports of the Kubernetes API (443, 6443 and 8443)."
+        description: "If true, members can connect to any destination. If false, they can reach only each other, the Jobs, DNS, and the usual ports of the Kubernetes API (443, 6443 and 8443)."
         type: "boolean"
         default: true
       extraEgress:
@@ -1028,6 +1028,11 @@ rows:
           - "requests"
           - "limits"
           - "claims"
+      env:
+        kind: "honored"
+        description: "Environment variables, such as `HTTPS_PROXY` for the backup store."
+        type: "list"
+        default: []
       podLabels:
         kind: "honored"
         description: "Labels for these Pods."

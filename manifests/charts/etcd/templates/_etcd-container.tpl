@@ -45,6 +45,8 @@
 {{- $env = append $env (dict "name" $name (empty .valueFrom | ternary "value" "valueFrom") (.valueFrom | default (include "quorate.text" .value))) -}}
 {{- end -}}
 {{- end -}}
+{{- /* Peer traffic must not go through a proxy, whatever exceptions the user lists. */ -}}
+{{- range $env }}{{ if and (eq .name "NO_PROXY") (not .valueFrom) (ne (toString .value) "*") }}{{ $_ := set . "value" (print .value ",*") }}{{ end }}{{ end -}}
 {{- $_ := set $etcd "env" $env -}}
 
 {{- range $values.extraVolumeMounts -}}

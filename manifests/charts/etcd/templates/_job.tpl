@@ -9,21 +9,30 @@
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
 {{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
+{{- $deadNode := $spec.tolerations -}}
 {{- include "quorate.applyCommonValues" (dict "root" $root "spec" $spec) -}}
 {{- $own := get (dict "prepare" $values.preUpgradeJob "backup" $values.disasterRecovery.cronjob "defrag" $values.defrag.cronjob) .task | default (dict "podLabels" dict "podAnnotations" dict) -}}
 {{- range $field, $value := pick $own "nodeSelector" "tolerations" }}{{ with $value }}{{ $_ := set $spec $field . }}{{ end }}{{ end -}}
+{{- $_ := set $spec "tolerations" (concat ($own.tolerations | default list) $deadNode $spec.tolerations | uniq) -}}
+{{- /* The template of a CronJob gets no default for this field. */ -}}
+{{- if has .task (list "backup" "defrag") }}{{ $_ := set $job "completions" 1 }}{{ end -}}
 {{- with $own.activeDeadlineSeconds }}{{ $_ := set $job "activeDeadlineSeconds" . }}{{ end -}}
 {{- if eq .task "prepare" }}{{ include "quorate.adaptHook" (dict "root" $root "job" $job) }}{{ end -}}
 {{- $usesStore := and (or $restores (eq .task "backup")) (include "quorate.store" $root) -}}
 
 {{- /* The labels differ from those of the operator's Jobs, because an operator would clean up such Pods. */ -}}
 {{- $labels := dict "app.kubernetes.io/name" (printf "etcd-%s" .task) "app.kubernetes.io/instance" $root.Release.Name "etcd.etcd.io/chart-job" $name (printf "%s-client" $name) "true" -}}
-{{- $_ := set $job.template "metadata" (dict "labels" (merge $labels $own.podLabels $values.jobs.podLabels $values.commonLabels) "annotations" (merge dict $own.podAnnotations $values.jobs.podAnnotations)) -}}
+{{- $_ := set $job.template "metadata" (dict "labels" (merge $labels $own.podLabels $values.jobs.podLabels $values.commonLabels) "annotations" (merge dict $own.podAnnotations $values.jobs.podAnnotations $job.template.metadata.annotations)) -}}
 {{- $account := printf "%s-%s" $name .task -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
 {{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision))) -}}
 
+{{- range $values.jobs.env -}}
+{{- $variable := include "quorate.text" .name -}}
+{{- if or (not $variable) (hasPrefix "QUORATE_" $variable) }}{{ include "quorate.refuse" (list $root "Each item of jobs.env must have a name that does not start with QUORATE_.") }}{{ end -}}
+{{- $env = append $env (dict "name" $variable (empty .valueFrom | ternary "value" "valueFrom") (.valueFrom | default (include "quorate.text" .value))) -}}
+{{- end -}}
 {{- $mounted := list -}}
 {{- if eq .task "prepare" -}}
 {{- $env = prepend $env (dict "name" "QUORATE_ROLLBACK_TO" "valueFrom" (dict "configMapKeyRef" (dict "name" (printf "%s-rollback" $name) "key" "setupJob" "optional" true))) -}}
@@ -59,6 +68,7 @@
 {{- if and .ephemeral (not $values.persistence.enabled) -}}
 {{- $_ := set (unset . "ephemeral") "emptyDir" dict -}}
 {{- else if .ephemeral -}}
+{{- $_ := set .ephemeral.volumeClaimTemplate "metadata" (dict "labels" $values.commonLabels "annotations" $values.commonAnnotations) -}}
 {{- $work := .ephemeral.volumeClaimTemplate.spec -}}
 {{- range $field, $value := pick (include "quorate.claim" $root | fromYaml).spec "resources" "storageClassName" }}{{ $_ := set $work $field $value }}{{ end -}}
 {{- end -}}

@@ -134,6 +134,7 @@ true
 {{- $_ := set $config $field $value -}}
 {{- end -}}
 {{- with include "quorate.signingKey" . }}{{ $_ := set $config "signingKey" (fromJson .) }}{{ end -}}
+{{- if or $values.commonLabels $values.commonAnnotations }}{{ $_ := set $config "commonMetadata" (dict "labels" (omit $values.commonLabels "app.kubernetes.io/instance" "app.kubernetes.io/managed-by") "annotations" $values.commonAnnotations) }}{{ end -}}
 {{- if include "quorate.declinesJwt" . }}{{ $_ := set $config "declinesJwt" true }}{{ end -}}
 {{- with include "quorate.store" . -}}
 {{- $backup := pick $values.backup "credentialsSecret" "caSecret" "encryptionKeySecret" "compression" -}}

@@ -8,6 +8,13 @@
 {{- $hook := dict "helm.sh/hook" $events "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 {{- $first := merge (dict "helm.sh/hook-weight" "-20") $hook -}}
 {{ include "quorate.account" (dict "root" . "task" "prepare" "annotations" $first) }}
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" "-prepare" "annotations" $first) | nindent 2 }}
+spec: {{- toYaml .Parts.network.jobs | nindent 2 }}
+{{- end }}
 {{- with .Values.auth.rbac.rootPassword }}
 ---
 apiVersion: v1

@@ -44,9 +44,9 @@ spec:
   {{- if .Values.pdb.minAvailable }}
   minAvailable: {{ .Values.pdb.minAvailable }}
   {{- else }}
-  maxUnavailable: {{ .Values.pdb.maxUnavailable | default 1 }}
+  {{- /* An eviction deletes ephemeral data, which fewer than three members cannot restore. */}}
+  maxUnavailable: {{ .Values.pdb.maxUnavailable | default (or .Values.persistence.enabled (ge (int .Values.replicaCount) 3) | ternary 1 0) }}
   {{- end }}
-  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "quorate.selector" . | nindent 6 }}
 {{- end }}

@@ -9,6 +9,7 @@ import type { VolumeSpace } from '../../../model/member-volume-state.ts';
 import { wait } from '../build-decisions.ts';
 import { requiredFreeBytes } from '../disk-space/low-disk-space-protection.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { isDownloaded } from './plan-download.ts';
 
 /**
  * Returns a wait that keeps this member from claiming the seed, or undefined if the data fits or the free space is
@@ -18,7 +19,10 @@ export function waitForRestoreSpace(view: MemberView): Decision | undefined {
   const { restore, record } = versionedRecordOf(view) ?? {};
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
   const isRestoring = restore !== undefined && restore.generation === record?.generation;
-  const why = isRestoring ? checkRestoreSpace(space, restore.bytes ?? 0, view.self) : undefined;
+  const why =
+    isRestoring && !isDownloaded(view, restore)
+      ? checkRestoreSpace(space, restore.bytes ?? 0, view.self)
+      : undefined;
   return why === undefined ? undefined : wait('forming', 'RestoreLacksRoom', why);
 }
 

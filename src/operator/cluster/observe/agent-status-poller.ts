@@ -4,6 +4,8 @@
  */
 
 import { parseAgentStatus } from '../../../model/agent-status.ts';
+import type { PeerLinks } from '../../../model/peer-links.ts';
+import { parsePeerLinks } from '../../../model/peer-links.ts';
 import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
 import { FIRST_ANSWER_MS_MAX } from '../../../resources/read/observed-cluster.ts';
 import { pause } from '../../../runtime/abort-signals.ts';
@@ -125,6 +127,14 @@ export class AgentStatusPoller {
     if (followed !== undefined) {
       await this.#send(cluster, followed, { path: '/recheck', timeoutMs: ANSWER_MS_MAX }, signal);
     }
+  }
+
+  /** Asks the agent in a Pod to which members its etcd is connected now. */
+  async links(cluster: string, podUid: string, signal: AbortSignal): Promise<PeerLinks | undefined> {
+    const followed = this.#followed.get(cluster)?.get(podUid);
+    const answer =
+      followed && (await this.#send(cluster, followed, { path: '/links', timeoutMs: ANSWER_MS_MAX }, signal));
+    return answer?.kind === 'answered' ? parsePeerLinks(parseJson(answer.body)) : undefined;
   }
 
   #start(cluster: string, pod: FollowedPod): Followed {

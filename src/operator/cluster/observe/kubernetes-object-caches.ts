@@ -1,11 +1,9 @@
 /** The views: in-memory caches of the API server's objects, reduced to the fields that the operator uses. */
 
-import type { ReflectorNotification } from '../../../adapters/controller-runtime/cache/list-watch.ts';
 import { type CacheChange, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../../adapters/controller-runtime/cache/reflector.ts';
 import type { QueueNotification } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ClaimTemplate, LiveObject, StatefulSet } from '../../../adapters/kube/kubernetes-models.ts';
-import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
@@ -18,6 +16,7 @@ import {
 } from '../../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../../../resources/labels.ts';
 import { DATA_VOLUME, objectNamesOf } from '../../../resources/object-names.ts';
+import type { ObservedNode } from '../../../resources/read/node-placement.ts';
 import type {
   ObservedClaim,
   ObservedClaimTemplate,
@@ -35,25 +34,16 @@ import {
   readStatefulSet,
 } from '../../../resources/read/parse-kubernetes-objects.ts';
 import { readVolumeCheck } from '../../../resources/volume-check.ts';
-import type { Clock } from '../../../runtime/clock.ts';
+import { type VersionMark, versionMarkOf } from '../../objects/applied-objects.ts';
 import { isKeptByChart, ownerUidOf } from '../../objects/ownership.ts';
-import { type VersionMark, versionMarkOf } from '../../objects/skip-unchanged-applies.ts';
+import type { PodSelector, WatchOptions } from './platform-caches.ts';
+import { followEgressPolicies, followNodes } from './platform-caches.ts';
 
 /** A cached child object: its cluster, a version marker that shows changes, and the cached part of its content. */
 type Child = VersionMark & {
   /** The key of the cluster that the object belongs to. */
   readonly cluster: string;
   readonly part: CachedPart;
-};
-
-/** What every controller needs in order to watch objects. */
-type WatchOptions = {
-  readonly reader: ObjectReader;
-  /** Undefined means all namespaces. */
-  readonly namespaces: readonly string[] | undefined;
-  readonly clock: Clock;
-  readonly random: () => number;
-  readonly onNotification: (type: ResourceType, notification: ReflectorNotification) => void;
 };
 
 export type ControllerOptions = WatchOptions & {
@@ -71,6 +61,10 @@ export type ObjectCaches = {
   whenSynced(signal: AbortSignal): Promise<void>;
   cluster(key: string): TypedCluster | undefined;
   child(type: ResourceType, namespace: string, name: string): Child | undefined;
+  /** Returns undefined if the operator cannot read Nodes, or has not read them yet. */
+  nodes(): readonly ObservedNode[] | undefined;
+  /** Returns the selectors of the NetworkPolicies of other owners that restrict egress in a namespace. */
+  egressSelectors(namespace: string): readonly PodSelector[];
   /** Returns the keys of the clusters whose StatefulSet records a turn in an operator upgrade. */
   upgrading(): readonly string[];
 };
@@ -87,16 +81,34 @@ export function createObjectCaches(options: ObjectCachesOptions): ObjectCaches {
   const children = new Map(
     [POD, CLAIM, ...APPLIED_KINDS].map((type) => [type.plural, followChildren(options, type)]),
   );
-  const all: readonly Reflector<unknown>[] = [clusters, ...children.values()];
+  const egress = followEgressPolicies(options, (namespace) => {
+    for (const {
+      value: { metadata, spec },
+    } of clusters.all()) {
+      if (metadata.namespace === namespace && spec.security?.networkPolicy === true) {
+        options.onChange(keyOf(namespace, metadata.name));
+      }
+    }
+  });
+  const nodes = followNodes(options, () => {
+    for (const {
+      value: { metadata },
+    } of clusters.all()) {
+      options.onChange(keyOf(metadata.namespace, metadata.name));
+    }
+  });
+  const all: readonly Reflector<unknown>[] = [clusters, egress.reflector, ...children.values()];
   return {
     run: async (signal) => {
-      await Promise.all(all.map((reflector) => reflector.run(signal)));
+      await Promise.all([...all, nodes].map((reflector) => reflector.run(signal)));
     },
     whenSynced: async (signal) => {
       await Promise.all(all.map((reflector) => reflector.whenSynced(signal)));
     },
     cluster: (key) => clusters.get(...splitKey(key))?.value,
     child: (type, namespace, name) => children.get(type.plural)?.get(namespace, name)?.value,
+    nodes: nodes.all,
+    egressSelectors: egress.selectorsIn,
     upgrading: () =>
       (children.get(STATEFUL_SET.plural)?.all() ?? []).flatMap(({ value: { cluster, part } }) =>
         part.kind === 'set' && part.value.set.appliedBy?.hasTurn === true ? [cluster] : [],

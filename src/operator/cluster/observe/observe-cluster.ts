@@ -2,6 +2,7 @@
 
 import type { ClaimTemplate } from '../../../adapters/kube/kubernetes-models.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
+import type { Labels } from '../../../api/types/kubernetes.ts';
 import { withTakeover } from '../../../cluster/desired-spec.ts';
 import { ORDINAL_MAX, ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObjectKey } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -13,6 +14,7 @@ import {
   STATEFUL_SET,
 } from '../../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf, objectNamesOf } from '../../../resources/object-names.ts';
+import { matchesSelector } from '../../../resources/read/evaluate-network-policies.ts';
 import type {
   AgentReport,
   ObservedCluster,
@@ -20,8 +22,8 @@ import type {
 } from '../../../resources/read/observed-cluster.ts';
 import { volumeCheckNameOf } from '../../../resources/volume-check.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import type { VersionMark } from '../../objects/applied-objects.ts';
 import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
-import type { VersionMark } from '../../objects/skip-unchanged-applies.ts';
 import type { AgentStatusPoller } from './agent-status-poller.ts';
 import type { BackupScheduleCache } from './backup-schedule-cache.ts';
 import type { CachedPart } from './kubernetes-object-caches.ts';
@@ -45,12 +47,14 @@ export type ClusterObservation = ObservedCluster & {
    * exist.
    */
   readonly markOf: (object: ObjectKey) => VersionMark | undefined;
+  /** Returns whether a NetworkPolicy of another owner restricts the egress of Pods with these labels. */
+  readonly restrictsEgress?: (labels: Labels) => boolean;
   /** Returns whether any Pod has started terminating or has disappeared since this observation. */
   readonly hasPodLeft: () => boolean;
 };
 
 export type ObserveDeps = {
-  readonly views: Pick<ObjectCaches, 'cluster' | 'child'>;
+  readonly views: Pick<ObjectCaches, 'cluster' | 'child' | 'egressSelectors' | 'nodes'>;
   readonly agents: Pick<AgentStatusPoller, 'reportOf'>;
   readonly clock: Clock;
   readonly applied: {
@@ -117,6 +121,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     }),
     record: recordOf(record, uid, cluster.status?.clusterID !== undefined),
     schedules,
+    nodes: views.nodes(),
     advice: deps.advice,
     claimTemplates: set?.claimTemplates,
     claimTemplate: set?.claimTemplate,
@@ -125,6 +130,8 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
       .filter(({ hasVolume, createdAtMs }) => hasVolume && createdAtMs < clusterCreatedAtMs)
       .map((claim) => claim.name),
     markOf: (object) => views.child(appliedKindOf(object), namespace, object.metadata.name),
+    restrictsEgress: (labels) =>
+      views.egressSelectors(namespace).some((selector) => matchesSelector(selector, labels)),
     hasPodLeft: () =>
       pods.some((before) => {
         const now = part(POD, before.name);

@@ -8,6 +8,7 @@ import type { KubeNode, LiveObject, PersistentVolume } from '../../../adapters/k
 import { maybe, schemaFor } from '../../../adapters/kube/object-schema.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { hasQuorum } from '../../../cluster/members/find-unhealthy-members.ts';
+import { OUT_OF_SERVICE } from '../../../cluster/members/member-nodes.ts';
 import type {
   ObservedClaim,
   ObservedCluster,
@@ -46,11 +47,6 @@ const PER_NODE_LABELS: readonly string[] = [
   'openebs.io/nodename',
   'topology.topolvm.io/node',
 ];
-/**
- * The taint that administrators and cloud providers set on a node that is shut down and will not recover (Kubernetes
- * 1.28).
- */
-const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
 const volumeSchema = schemaFor<PersistentVolume>()(
   v.object({

@@ -6,13 +6,12 @@ import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
 import { podReport, whyPodsAreMissing } from '../../../cluster/members/describe-pod-state.ts';
-import { FAULT_TOLERANT_VOTERS_MIN } from '../../../cluster/members/find-unhealthy-members.ts';
 import { freshStatus, freshStatuses, isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-version.ts';
-import { votersOf } from '../../../model/member.ts';
+import { FAULT_TOLERANT_VOTERS_MIN, votersOf } from '../../../model/member.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { MigrationTarget } from '../../../model/migration/check-source.ts';
 import { checkSource } from '../../../model/migration/check-source.ts';
@@ -26,7 +25,8 @@ import type { MigrationRecord } from '../../../model/migration/migration-record.
 import { nextMigrationStep } from '../../../model/migration/migration-state-machine.ts';
 import { notJoined } from '../../../model/migration/migration-waits.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { isSameMode, tlsGoalOf } from './plan-tls.ts';
+import { tlsGoalOf } from '../../../resources/tls-mode.ts';
+import { isSameMode } from './plan-tls.ts';
 
 /** Returns whether the Pods must be prepared for a migration, including one whose record is about to be created. */
 export function isMigrating(observed: ObservedCluster): boolean {

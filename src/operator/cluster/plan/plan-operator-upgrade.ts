@@ -2,7 +2,7 @@
 
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck, whyPodsAreMissing } from '../../../cluster/members/describe-pod-state.ts';
-import { FAULT_TOLERANT_VOTERS_MIN, isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
 import {
   freshStatus,
   isAgentUnresponsive,
@@ -10,6 +10,7 @@ import {
   msInDecision,
 } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
+import { FAULT_TOLERANT_VOTERS_MIN } from '../../../model/member.ts';
 import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
 import { isOwnPodWaitReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';

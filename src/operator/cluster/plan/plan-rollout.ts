@@ -2,7 +2,6 @@ import { isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
 import {
-  FAULT_TOLERANT_VOTERS_MIN,
   formatHealthGaps,
   type HealthGap,
   hasStalePeerUrl,
@@ -27,6 +26,7 @@ import {
 } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
+import { FAULT_TOLERANT_VOTERS_MIN } from '../../../model/member.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { isFrozenForMigration, whyMigrationKeepsPod } from './plan-migration.ts';

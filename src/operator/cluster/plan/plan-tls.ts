@@ -1,8 +1,7 @@
 /** Plans the switch to or from TLS. The switch takes several steps, and each step is rolled out to all Pods. */
 
 import type { SecuritySpec } from '../../../api/types/security-spec.ts';
-import { isClientTlsOn, isPeerTlsOn } from '../../../api/validation/security-rules.ts';
-import { isPlain, type TlsMode } from '../../../resources/tls-mode.ts';
+import { isPlain, type TlsMode, tlsGoalOf } from '../../../resources/tls-mode.ts';
 
 export type TlsView = {
   readonly security: SecuritySpec | undefined;
@@ -85,15 +84,6 @@ function nextClientMode(from: ClientMode, goal: ClientMode, mayAuthBeOn: boolean
     return from === 'plain' ? 'both' : goal;
   }
   return stepTowards(CLIENT_STEPS, from, goal);
-}
-
-/** Returns the mode that the spec requests. */
-export function tlsGoalOf(security: SecuritySpec | undefined): TlsMode {
-  const withoutTls = security?.auth?.enabled === true ? 'optional' : 'plain';
-  return {
-    client: isClientTlsOn(security) ? 'tls' : withoutTls,
-    peer: isPeerTlsOn(security) ? 'tls' : 'plain',
-  };
 }
 
 /** Returns whether both the planned and the desired mode are plaintext. */

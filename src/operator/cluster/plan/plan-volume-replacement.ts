@@ -12,7 +12,6 @@ import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
 import {
-  FAULT_TOLERANT_VOTERS_MIN,
   formatHealthGaps,
   hasQuorum,
   healthGapsOf,
@@ -21,6 +20,7 @@ import {
 import { membershipOf, previousMemberStatuses } from '../../../cluster/members/last-known-member-list.ts';
 import { freshStatus, freshStatuses, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import { quotaFitting, VOLUME_BYTES_MIN } from '../../../model/disk-space-budget.ts';
+import { FAULT_TOLERANT_VOTERS_MIN } from '../../../model/member.ts';
 import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type {

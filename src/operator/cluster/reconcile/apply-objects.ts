@@ -1,12 +1,13 @@
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import type { AppliedObject } from '../../../resources/applied-object-types.ts';
 import { clusterObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
-import { appliedKindOf, CRON_JOB } from '../../../resources/kubernetes-resource-kinds.ts';
+import { appliedKindOf, CRON_JOB, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../../resources/labels.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from '../../../resources/maintenance/defrag-settings.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
+import { isNameTaken } from '../../objects/applied-objects.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
 import { volumesToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
 import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
@@ -38,11 +39,16 @@ export const applyObjects: ReconcileStep = async (context, signal) => {
     appliedBy: 'appliedBy' in upgrade ? upgrade.appliedBy : undefined,
   };
   const objects = clusterObjects(resolved, options);
-  const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
-  const results = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
-  const stopped = results.find((end) => end.kind !== 'continue');
-  const set = 'queued' in upgrade ? undefined : objects.at(-1);
-  return stopped ?? (set === undefined ? CONTINUE : await applyOne(context, set, signal));
+  // A RoleBinding is applied only after its Role and its ServiceAccount have turned out to be the cluster's own.
+  const stages = [
+    objects.filter(({ kind }) => ![CRON_JOB.kind, 'RoleBinding', STATEFUL_SET.kind].includes(kind)),
+    objects.filter(({ kind }) => kind === 'RoleBinding'),
+    'queued' in upgrade ? [] : objects.slice(-1),
+  ];
+  return runForEach(stages, async (stage) => {
+    const results = await Promise.all(stage.map((object) => applyOne(context, object, signal)));
+    return results.find((end) => end.kind !== 'continue') ?? CONTINUE;
+  });
 };
 
 /** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */
@@ -70,34 +76,24 @@ function triedAtOf({ statefulSet, pods, nowMs }: ObservedCluster): string | unde
     : timestampOf(Math.floor(nowMs / POD_CREATION_RETRY_MS) * POD_CREATION_RETRY_MS);
 }
 
-/**
- * Applies one object. An object that is not in the cache may belong to another owner, and an apply would silently take
- * it over, so its name is checked first.
- */
 async function applyOne(
   context: ReconcileContext,
   object: AppliedObject,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const { observed, applied, reader } = context;
+  const { observed, applied } = context;
   const live = observed.markOf(object);
-  if (live === undefined) {
-    const { namespace, name } = object.metadata;
-    const found = await reader.read(appliedKindOf(object), { namespace, name }, signal);
-    if (found.kind !== 'done' && found.kind !== 'not-found') {
-      return failed(titleOf(object), found);
-    }
-    if (found.kind === 'done' && !isManagedForCluster(found.value, observed.name)) {
-      return blockedBy(nameTaken(titleOf(object)));
-    }
-  } else if (applied.wasEdited(observed.key, object, live)) {
+  if (live !== undefined && applied.wasEdited(observed.key, object, live)) {
     const end = await waitIfClusterDeleting(context, signal);
     if (end.kind !== 'continue') {
       return end;
     }
   }
   const outcome = await applied.apply(observed.key, object, live, signal);
-  return outcome.kind === 'done' ? CONTINUE : failed(titleOf(object), outcome);
+  if (outcome.kind === 'done') {
+    return CONTINUE;
+  }
+  return isNameTaken(outcome) ? blockedBy(nameTaken(titleOf(object))) : failed(titleOf(object), outcome);
 }
 
 /**

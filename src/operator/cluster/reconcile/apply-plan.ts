@@ -1,6 +1,7 @@
 /** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
 
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
+import { memberLabelsOf } from '../../../resources/pod-template.ts';
 import { resolveSpec, specForVersion } from '../../../resources/resolve-spec.ts';
 import type { ConnectionReconciler } from '../../connection/connection-reconciler.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
@@ -38,6 +39,7 @@ import { awaitRestore, beginRecovery, freezeForRestore } from './restore-steps.t
 import { backUpBeforeUpgrade, checkSigningKey, rollOut } from './rollout.ts';
 import type { NamedStep, ReconcileContext, StepsOutcome } from './run-reconcile-steps.ts';
 import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
+import { spreadCommonMetadata } from './spread-common-metadata.ts';
 import { applyOldDataDecision, confirmNewVolumes, recordAppliedIndexes } from './update-formation-record.ts';
 import type { UpgradeDecision, UpgradeTurns } from './upgrade-turns.ts';
 
@@ -115,6 +117,7 @@ export async function applyClusterPlan(
     uid,
     spec,
     volumeBytes: bytesWhileGrowing(observed),
+    isEgressRestricted: observed.restrictsEgress?.(memberLabelsOf({ name, version, isManaged: true }, spec)),
     isMigrating: isMigrating(observed),
     migrationOwnerUid: migrationOwnerUidOf(observed),
   };
@@ -130,10 +133,11 @@ export async function applyClusterPlan(
   // These run regardless of the result of the steps, because etcd may be serving anyway.
   const recorded = await runSteps([['applied-indexes', recordAppliedIndexes]], context, signal);
   const checked = await runSteps([['volume-check', checkNewVolume]], context, signal);
+  const spread = await runSteps([['common-metadata', spreadCommonMetadata]], context, signal);
   const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
   const { end, againAtMs } = await reconcileConnections(deps, context, { tls, auth }, signal);
 
-  const stopped = [result, recorded, { step: 'connection-secrets', end }].find(
+  const stopped = [result, recorded, { step: 'connection-secrets', end }, spread].find(
     (each) => each.end.kind !== 'continue',
   );
   return { tls, auth, upgrade, connectionsAgainAtMs: againAtMs, ...(stopped ?? checked) };

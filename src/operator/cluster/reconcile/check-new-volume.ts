@@ -1,6 +1,6 @@
 /** Checks that a new volume can be provisioned, mounted and written, and removes the objects of the check afterward. */
 
-import type { Job, KubeMetadata, LiveObject } from '../../../adapters/kube/kubernetes-models.ts';
+import type { Job, KubeMetadata, LiveObject, Pod } from '../../../adapters/kube/kubernetes-models.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { findCause, withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import { CLAIM, JOB } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -14,7 +14,7 @@ import {
   volumeCheckClaim,
   volumeCheckJob,
 } from '../../../resources/volume-check.ts';
-import { failureOf, isComplete, obstacleIn } from '../../backup/parse-jobs-and-deployments.ts';
+import { failureOf, isComplete, obstacleIn, readJobPod } from '../../backup/parse-jobs-and-deployments.ts';
 import { POD_STARTS_MS, readNewestWarning } from '../observe/read-warning-events.ts';
 import {
   currentVolumeCheckOf,
@@ -93,7 +93,18 @@ async function runJob(
     const end = await removeJob(context, found.value, signal);
     return end.kind === 'continue' ? POLL : end;
   }
-  if (isComplete(found.value)) {
+
+  const listed = await reader.list(
+    POD,
+    { namespace: observed.namespace, labelSelector: `job-name=${check.name}`, limit: 2 },
+    signal,
+  );
+  const pods = listed.kind === 'done' ? listed.value.items : [];
+  // A Job with an injected sidecar never completes.
+  const hasWritten = pods
+    .map(readJobPod)
+    .some(({ job, exit }) => job?.uid === found.value.metadata.uid && exit?.code === 0);
+  if (isComplete(found.value) || hasWritten) {
     const metadata: KubeMetadata = {
       ...place,
       uid: check.uid,
@@ -104,7 +115,9 @@ async function runJob(
   }
 
   const isYoung = observed.nowMs - check.createdAtMs <= POD_STARTS_MS;
-  const obstacle = isYoung ? undefined : await findObstacle(context, check, found.value, signal);
+  const obstacle = isYoung
+    ? undefined
+    : await findObstacle(context, check, { job: found.value, pods }, signal);
   return obstacle === undefined ? POLL : checkFailure(obstacle);
 }
 
@@ -112,7 +125,7 @@ async function runJob(
 async function findObstacle(
   { observed: { namespace, nowMs }, reader }: ReconcileContext,
   { name, uid, hasVolume, createdAtMs, storageClassName }: ObservedVolumeCheck,
-  job: LiveObject<Job>,
+  { job, pods }: { readonly job: LiveObject<Job>; readonly pods: readonly LiveObject<Pod>[] },
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const warningOf = async (object: string): Promise<string | undefined> =>
@@ -121,8 +134,6 @@ async function findObstacle(
   if (ofClaim !== undefined) {
     return withRemedy(`PVC ${name} is not bound: ${ofClaim}`);
   }
-  const listed = await reader.list(POD, { namespace, labelSelector: `job-name=${name}`, limit: 2 }, signal);
-  const pods = listed.kind === 'done' ? listed.value.items : [];
   const failure = failureOf(job);
   if (failure !== undefined && hasVolume) {
     return `Job ${name} failed: ${failure}. To see why, run \`kubectl --namespace ${namespace} describe job/${name}\` and \`kubectl --namespace ${namespace} logs job/${name}\`.`;

@@ -13,7 +13,7 @@ import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isPlain, PLAIN, type ResolvedTls } from '../../../resources/tls-mode.ts';
+import { isPlain, PLAIN, type ResolvedTls, tlsGoalOf } from '../../../resources/tls-mode.ts';
 import type {
   ClusterCertificateOptions,
   ReconciledCertificates,
@@ -24,7 +24,7 @@ import { CLIENT_RELOAD_MS, rotationText } from '../../tls/plan-ca-rotation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { TlsResult } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
-import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
+import { needsNoCertificates, planTls, type TlsPlan } from '../plan/plan-tls.ts';
 import { migrationOwnerUidOf } from './reconcile-migration.ts';
 import { nameTaken } from './run-reconcile-steps.ts';
 
@@ -145,7 +145,10 @@ function certificatesOf(
     isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
     isRenewOnly: false,
     metadataOf: (secret) =>
-      objectMetadata({ names, namespace, ownerUid, migrationOwnerUid, version }, secret),
+      objectMetadata(
+        { names, namespace, ownerUid, migrationOwnerUid, version, spec: observed.cluster.spec },
+        secret,
+      ),
   };
 }
 

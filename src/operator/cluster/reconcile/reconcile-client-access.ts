@@ -82,7 +82,8 @@ export async function reconcileClusterAuth(
     members,
     auth: isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined,
     mayEnable: mayEnable(observed),
-    metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
+    metadataOf: (secret) =>
+      objectMetadata({ names, namespace, ownerUid, version, spec: observed.cluster.spec }, secret),
     identity: () => deps.certificates.identities.asRoot(key),
   };
 

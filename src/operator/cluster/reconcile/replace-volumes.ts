@@ -9,6 +9,7 @@ import { claimTemplateOf } from '../../../resources/claim-template.ts';
 import { CLAIM, NODE, STATEFUL_SET, VOLUME } from '../../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { tlsGoalOf } from '../../../resources/tls-mode.ts';
 import { toCachedPart } from '../observe/kubernetes-object-caches.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import {
@@ -18,11 +19,11 @@ import {
   strandedMembers,
 } from '../plan/find-lost-volumes.ts';
 import { planStorageCorrection } from '../plan/plan-storage-changes.ts';
-import { isSameMode, tlsGoalOf } from '../plan/plan-tls.ts';
+import { isSameMode } from '../plan/plan-tls.ts';
 import { isVersionRolling } from '../plan/plan-version.ts';
 import { planVolumeReplacement, whyDataDoesNotFit } from '../plan/plan-volume-replacement.ts';
 import { createPvc } from './reconcile-pvcs.ts';
-import { deleteMemberPod, isStale } from './rollout.ts';
+import { checkBeforeStopping, deleteMemberPod, isStale } from './rollout.ts';
 import {
   blockedBy,
   CONTINUE,
@@ -84,6 +85,11 @@ export const replaceVolumes: ReconcileStep = async (context, signal) => {
     return CONTINUE;
   }
   if (next.kind === 'replace') {
+    const end = await checkBeforeStopping(context, next.pod, signal);
+    if (end !== undefined) {
+      return end;
+    }
+
     const { name: claim, uid } = next.claim;
     const removed = await writer.remove(CLAIM, { namespace, name: claim }, { uid }, signal);
     if (removed.kind !== 'done') {

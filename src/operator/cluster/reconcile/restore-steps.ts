@@ -93,6 +93,7 @@ export const beginRecovery: ReconcileStep = async ({ observed, records }, signal
 
   const { apiVersion, kind } = ETCD_RESTORE;
   const metadata: KubeMetadata = {
+    ...observed.cluster.spec.commonMetadata,
     name: restore,
     namespace,
     // The finalizer is set at creation, so that every deletion is recorded as a cancellation.

@@ -3,6 +3,7 @@
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { signingKeyProblem } from '../../../cluster/auth/signing-keys.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { findUnconnectedPair } from '../../../model/peer-links.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { keyOfSet, SECRET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -16,15 +17,37 @@ import {
   type ReconcileStep,
   type ReconcileStepResult,
   unlessChanged,
+  waitFor,
 } from './run-reconcile-steps.ts';
 
 /** Replaces the next Pod of a rollout, if there is one. The Pod's preStop hook transfers leadership. */
 export const rollOut: ReconcileStep = async (context, signal) => {
   const { rollout } = context.plan;
-  return rollout.kind !== 'replace' || isStale(context)
-    ? CONTINUE
-    : deleteMemberPod(context, rollout.pod, signal);
+  return rollout.kind === 'replace'
+    ? ((await checkBeforeStopping(context, rollout.pod, signal)) ??
+        deleteMemberPod(context, rollout.pod, signal))
+    : CONTINUE;
 };
+
+const LINKS_POLL_MS = 1_000;
+
+/** Returns undefined if the member may stop now. Each ready member reaches the leader, but maybe no other member. */
+export async function checkBeforeStopping(
+  context: ReconcileContext,
+  pod: ObservedPod,
+  signal: AbortSignal,
+): Promise<ReconcileStepResult | undefined> {
+  const { observed, agents } = context;
+  const others = pod.ready ? observed.pods.filter(({ uid, ready }) => ready && uid !== pod.uid) : [];
+  const pair = findUnconnectedPair(
+    await Promise.all(others.map(({ uid }) => agents.links(observed.key, uid, signal))),
+  );
+  if (pair !== undefined) {
+    const message = `Waiting for ${pair} to connect to each other before ${pod.name} is replaced. DNS caches can keep old addresses for 30 s. If the wait is longer, check the network between these Pods.`;
+    return waitFor('RollingOut', message, LINKS_POLL_MS);
+  }
+  return isStale(context) ? CONTINUE : undefined;
+}
 
 /**
  * Returns whether the observation is too old to take a member down: this reconcile has changed the template, or a Pod

@@ -17,8 +17,9 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
+import type { AppliedObjects } from '../../objects/applied-objects.ts';
 import type { CronSpread } from '../../objects/cron-spread.ts';
-import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
+import type { AgentStatusPoller } from '../observe/agent-status-poller.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { UncachedWrites } from '../observe/track-uncached-writes.ts';
 import type { Announce, ClusterPlan } from '../plan/cluster-plan.ts';
@@ -50,6 +51,7 @@ export type StepContext = {
 export type ReconcileContext = StepContext & {
   readonly plan: ClusterPlan;
   readonly resolved: ResolvedSpec;
+  readonly agents: Pick<AgentStatusPoller, 'links'>;
   readonly applied: AppliedObjects;
   readonly uncachedWrites: UncachedWrites;
   readonly upgrade: UpgradeDecision;

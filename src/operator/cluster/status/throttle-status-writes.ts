@@ -75,6 +75,7 @@ function ownPart(
     'PredecessorFound',
     'Superseded',
     'CompactionNeeded',
+    'QuorumConcentrated',
     ...(after.conditions ?? []).map(({ type }) => type),
   ]);
   return own.conditions === undefined

@@ -103,7 +103,7 @@ function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
  * Returns what Kubernetes reports about Pods that are not running. Problems that agents report are added separately.
  */
 function causeOf(observed: ObservedCluster): string {
-  const stuck = observed.pods.find(({ problem }) => problem !== undefined);
+  const stuck = observed.pods.find(({ problem, isNodeLost }) => problem !== undefined || isNodeLost);
   const cause =
     whyPodsAreMissing(observed)?.message ?? (stuck === undefined ? undefined : podReport(observed, stuck));
   return cause === undefined ? '' : ` ${cause}`;

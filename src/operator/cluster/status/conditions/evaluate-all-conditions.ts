@@ -4,6 +4,7 @@ import type { ClusterConditionType } from '../../../../api/types/cluster-status.
 import type { EtcdClusterSpec } from '../../../../api/types/etcd-cluster.ts';
 import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
 import { firstReport, whyPodsAreMissing } from '../../../../cluster/members/describe-pod-state.ts';
+import { healthGapsOf } from '../../../../cluster/members/find-unhealthy-members.ts';
 import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
 import {
   freshStatus,
@@ -12,11 +13,13 @@ import {
   leaderIdOf,
   servesClients,
 } from '../../../../cluster/members/member-health.ts';
+import { findConcentration, moveCommand } from '../../../../cluster/members/member-nodes.ts';
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import { patchCommand } from '../../../../resources/diagnosis/patch-command.ts';
 import { COMPACTION_PATCH } from '../../../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import type { Reconciled } from '../../plan/cluster-plan.ts';
+import { isMigrating } from '../../plan/plan-migration.ts';
 import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { versionToReplace } from '../../plan/plan-version.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
@@ -49,6 +52,7 @@ export function evaluateAllConditions(observed: ObservedCluster, plan: Reconcile
     ['PredecessorFound', predecessorVerdict(observed)],
     ['Superseded', supersededVerdict(observed)],
     ['CompactionNeeded', compactionVerdict(observed)],
+    ['QuorumConcentrated', concentrationVerdict(observed)],
   ];
   const findings = verdicts.flatMap(([type, each]) => (each === undefined ? [] : { type, ...each }));
   return withMigration(observed, plan, findings);
@@ -226,4 +230,20 @@ function compactionVerdict(observed: ObservedCluster): Verdict | undefined {
 /** For etcd, a retention of zero disables compaction. */
 function compactsAutomatically({ etcd }: EtcdClusterSpec): boolean {
   return /[1-9]/.test(etcd?.autoCompactionRetention ?? '');
+}
+
+/** Returns the QuorumConcentrated verdict, which exists only while it is true. */
+function concentrationVerdict(observed: ObservedCluster): Verdict | undefined {
+  const { cluster, pods, nodes = [], claims } = observed;
+  const found = pods.length === desiredSizeOf(observed) ? findConcentration(pods, nodes) : undefined;
+  if (found === undefined) {
+    return undefined;
+  }
+
+  const command = moveCommand(`kubectl --namespace ${cluster.metadata.namespace}`, found.member, claims);
+  const remedy =
+    healthGapsOf(observed).length === 0 && !isMigrating(observed)
+      ? `To move ${found.member.name}, which then gets its data from the other members, run \`${command}\`.`
+      : 'Move a member after the cluster has become fully healthy.';
+  return verdict('True', 'SharedFailureDomain', `${found.message} ${remedy}`);
 }

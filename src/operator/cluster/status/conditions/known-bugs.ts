@@ -4,8 +4,7 @@ import { isAuthAnnounced, isAuthDesired } from '../../../../cluster/desired-auth
 import { EXTRA_ARGS } from '../../../../model/etcd-extra-args.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
-import { isPlain, PLAIN } from '../../../../resources/tls-mode.ts';
-import { tlsGoalOf } from '../../plan/plan-tls.ts';
+import { isPlain, PLAIN, tlsGoalOf } from '../../../../resources/tls-mode.ts';
 
 /** A feature that a cluster must use to be affected by a bug. */
 type Feature = 'authentication' | 'TLS' | `extraArgs: ${string}`;

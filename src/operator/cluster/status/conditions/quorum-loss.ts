@@ -10,7 +10,10 @@ import {
 import { firstReport, isStuck } from '../../../../cluster/members/describe-pod-state.ts';
 import {
   currentReports,
+  describeLostData,
   findQuorumLossReport,
+  isMajorityDataGone,
+  QUORUM_CAN_RETURN,
   survivorsOf,
 } from '../../../../cluster/members/detect-quorum-loss.ts';
 import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
@@ -108,6 +111,14 @@ function remedyOf(observed: ObservedCluster): string {
       `To make this copy an independent cluster, which does not affect the original, run ${command}.`,
     ].join(' ');
   }
+  if (loss.cause === 'MembersUnreachable') {
+    return [
+      ...describeQuorumLoss(loss),
+      'The operator does not recover automatically.',
+      QUORUM_CAN_RETURN,
+      ...warning,
+    ].join(' ');
+  }
   return [
     ...describeQuorumLoss(loss),
     'The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost.',
@@ -202,7 +213,7 @@ export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {
       return status !== undefined && (status.canStopEtcd === true || status.etcd.state === 'at-gate');
     });
   return {
-    cause: causeOf(observed, survivors, lostMembers),
+    cause: causeOf(observed, survivors),
     lostMembers,
     survivors: survivors.map(survivorSummary),
     canRecoverFromSurvivor:
@@ -218,11 +229,7 @@ function votersScaledDown(observed: ObservedCluster): MissingVoters | undefined 
   return missing !== undefined && missing.size > desiredSizeOf(observed) ? missing : undefined;
 }
 
-function causeOf(
-  observed: ObservedCluster,
-  survivors: readonly Survivor[],
-  lost: readonly LostMember[],
-): QuorumLossStatus['cause'] {
+function causeOf(observed: ObservedCluster, survivors: readonly Survivor[]): QuorumLossStatus['cause'] {
   if (survivors.some(({ isCopy }) => isCopy)) {
     return 'DataCopied';
   }
@@ -232,9 +239,7 @@ function causeOf(
   if (survivors.some(({ rolledBackFrom }) => rolledBackFrom !== undefined)) {
     return 'VolumesRolledBack';
   }
-  return lost.length > 0 && lost.every(({ name }) => describeLostData(observed, name) !== undefined)
-    ? 'VolumesLost'
-    : 'MembersUnreachable';
+  return isMajorityDataGone(observed) ? 'VolumesLost' : 'MembersUnreachable';
 }
 
 function lostMember(observed: ObservedCluster, name: string): LostMember {
@@ -245,16 +250,6 @@ function lostMember(observed: ObservedCluster, name: string): LostMember {
   const message = describeLostData(observed, name) ?? whyUnhealthy(observed, pod);
   const node = pod.nodeName === undefined ? {} : { node: pod.nodeName };
   return { name, message, ...node };
-}
-
-function describeLostData(observed: ObservedCluster, name: string): string | undefined {
-  const pod = observed.pods.find((each) => each.name === name);
-  const status = freshStatus(observed, pod);
-  if (status?.damage !== undefined) {
-    const { lastEntry: last } = status;
-    return `data is damaged${last && 'index' in last ? `, with a WAL up to entry ${last.index}` : ''}: ${status.damage}`;
-  }
-  return status?.data === null && !status.hasData && status.isEmpty !== false ? 'volume is empty' : undefined;
 }
 
 function recoveryOf(observed: ObservedCluster): Pick<QuorumLossStatus, 'restore' | 'nextRecovery'> {

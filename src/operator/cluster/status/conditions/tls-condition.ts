@@ -3,11 +3,11 @@
 import type { TlsSpec } from '../../../../api/types/security-spec.ts';
 import { objectNamesOf } from '../../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
-import { isPlain, PLAIN, type TlsMode, tlsModeText } from '../../../../resources/tls-mode.ts';
+import { isPlain, PLAIN, type TlsMode, tlsGoalOf, tlsModeText } from '../../../../resources/tls-mode.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import type { Expiry } from '../../../tls/certificate-reconcile-types.ts';
 import type { Reconciled, TlsResult } from '../../plan/cluster-plan.ts';
-import { isSameMode, tlsGoalOf } from '../../plan/plan-tls.ts';
+import { isSameMode } from '../../plan/plan-tls.ts';
 import { type Verdict, verdict } from './format-status-conditions.ts';
 
 const PASSWORDS_UNENCRYPTED =

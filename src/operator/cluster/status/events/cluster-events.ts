@@ -155,6 +155,7 @@ const CONDITION_EVENTS: readonly {
   { type: 'BackupReady', is: ({ status }) => status === 'False', reason: 'BackupLate' },
   { type: 'PredecessorFound', is: ({ status }) => status === 'True', reason: 'PredecessorBackups' },
   { type: 'Superseded', is: ({ status }) => status === 'True', reason: 'TakenOver' },
+  { type: 'QuorumConcentrated', is: ({ status }) => status === 'True', reason: 'SharedFailureDomain' },
   { type: 'CompactionNeeded', is: ({ status }) => status === 'True', reason: 'HistoryGrowing' },
   { type: 'UpgradeBlocked', is: ({ reason }) => reason === 'KnownBugs', reason: 'VersionHasKnownBugs' },
 ];

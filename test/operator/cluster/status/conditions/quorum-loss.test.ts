@@ -13,14 +13,20 @@ import { NOW_MS } from '../../../../support/observed-objects-fixture.ts';
 
 it('reports the survivors of a lost quorum, the recovery command, and how to follow a recovery', () => {
   const missing = { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' } as const;
+  const EMPTY = { hasData: false, data: null };
   const lost = anObservedCluster(3)
-    .starting(0, 1)
+    .gated(0, 'QuorumLost', EMPTY)
+    .gated(1, 'QuorumLost', EMPTY)
     .pod(2, { ready: false })
     .withAgentStatus(2, {
       decision: { ...missing, since: '2026-01-02T03:00:00.000Z' },
       etcd: { leaderId: null },
       lastEntry: { term: '4', index: '812' },
     });
+  for (const { observed } of [lost.starting(0, 1), lost.withoutPod(1)]) {
+    assert.match(quorumLostCondition(observed).message, /^[^`]*A majority may still have its data[^`]*$/);
+  }
+
   const { status, message } = quorumLostCondition(lost.observed);
   assert.equal(status, 'True');
   assert.match(message, /demo-2 \([^)]*\b4\b[^)]*\b812\)/);
@@ -171,8 +177,8 @@ it('names the survivor in the recovery command if another log is unreadable', ()
   const { message } = quorumLostCondition(
     anObservedCluster(3)
       .withoutPod(0)
-      .gated(1, 'DataCopied', { lastEntry: { unreadable: 'EIO' } })
-      .gated(2, 'DataCopied', { lastEntry: { term: '4', index: '812' } }).observed,
+      .gated(1, 'DataCopied', { isCopy: true, lastEntry: { unreadable: 'EIO' } })
+      .gated(2, 'DataCopied', { isCopy: true, lastEntry: { term: '4', index: '812' } }).observed,
   );
   assert.match(message, /demo-1 may have writes that demo-2 lacks.*"survivor":"demo-2"/);
 });

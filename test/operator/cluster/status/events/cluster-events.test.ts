@@ -73,7 +73,7 @@ const CASES: readonly Case[] = [
     healthy.starting(1, 2).pod(0, { ready: false }),
     healthy.starting(1, 2).pod(0, { ready: false }).withAgentStatus(0, leaderless),
     [
-      `Warning QuorumLost: It knows no leader. … demo-1 ( … node-1 … demo-2 ( … node-2 … demo-0 … does not recover automatically … \`kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"recovery":{"generation":2,"from":"Survivor"}}}'\` … no completed scheduled backup`,
+      'Warning QuorumLost: It knows no leader. … demo-1 ( … node-1 … demo-2 ( … node-2 … demo-0 … does not recover automatically … A majority may still have its data',
     ],
   ],
   [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
-import { AppliedObjects, versionMarkOf } from '../../../src/operator/objects/skip-unchanged-applies.ts';
+import { AppliedObjects, versionMarkOf } from '../../../src/operator/objects/applied-objects.ts';
 import type { AppliedObject } from '../../../src/resources/applied-object-types.ts';
 import type { AnyModel, AnyObject } from '../../support/any-object.ts';
 
@@ -19,6 +19,8 @@ class FakeApiServer {
   #version = 100;
   /** A response to return instead. */
   answer: Outcome<AnyModel> | undefined;
+
+  read = async () => ({ kind: 'not-found', message: '' }) as const;
 
   async apply(_type: unknown, object: AnyObject): Promise<Outcome<AnyModel>> {
     await Promise.resolve();
@@ -40,7 +42,7 @@ class FakeApiServer {
 describe('an applied object', () => {
   it('is not applied again while it is unchanged', async () => {
     const server = new FakeApiServer();
-    const objects = new AppliedObjects(server);
+    const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
     const first = await objects.apply(KEY, object, undefined, signal);
     assert.deepEqual(first, { kind: 'done', value: 'applied' });
@@ -51,7 +53,7 @@ describe('an applied object', () => {
 
   it('is applied again when the desired state changes, or when it is edited, re-created or deleted', async () => {
     const server = new FakeApiServer();
-    const objects = new AppliedObjects(server);
+    const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
     await objects.apply(KEY, object, undefined, signal);
     const cases: readonly (readonly [AppliedObject, { uid: string; mark: string } | undefined])[] = [
@@ -69,7 +71,7 @@ describe('an applied object', () => {
 
   it('is remembered although others are applied at the same time', async () => {
     const server = new FakeApiServer();
-    const objects = new AppliedObjects(server);
+    const objects = new AppliedObjects({ reader: server, writer: server });
     const all = ['a', 'b', 'c', 'd'].map((name) => anObject('Service', name));
     await Promise.all(all.map((object) => objects.apply(KEY, object, undefined, signal)));
     const marks = new Map(server.applied.map((text, index) => [text, String(101 + index)]));
@@ -85,7 +87,7 @@ describe('an applied object', () => {
 
   it('is not remembered if the API server rejected it or did not respond', async () => {
     const server = new FakeApiServer();
-    const objects = new AppliedObjects(server);
+    const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
     server.answer = { kind: 'unknown', why: 'no answer in time' };
     assert.equal((await objects.apply(KEY, object, undefined, signal)).kind, 'unknown');
@@ -96,7 +98,7 @@ describe('an applied object', () => {
 
   it('is forgotten with its cluster', async () => {
     const server = new FakeApiServer();
-    const objects = new AppliedObjects(server);
+    const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
     await objects.apply(KEY, object, undefined, signal);
     objects.forget(KEY);
@@ -108,7 +110,7 @@ describe('an applied object', () => {
 describe('a cached object that is older than the applied one', () => {
   it('is detected by its generation', async () => {
     const server = new FakeApiServer();
-    const objects = new AppliedObjects(server);
+    const objects = new AppliedObjects({ reader: server, writer: server });
     const set = anObject('StatefulSet', 'demo');
     await objects.apply(KEY, anObject('Service', 'a'), undefined, signal);
     await objects.apply(KEY, set, undefined, signal);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isTrafficAllowed } from './network-policy-evaluator.ts';
+import { evaluateTraffic } from '../../../src/resources/read/evaluate-network-policies.ts';
+import { isTrafficAllowed } from '../../support/network-policy-evaluator.ts';
 
 const web = { namespace: 'a', labels: { app: 'web' }, portNames: { http: 80 } };
 const friend = { namespace: 'a', labels: { app: 'friend' } };
@@ -54,15 +55,23 @@ describe('NetworkPolicy evaluation', () => {
     assert.ok(!isTrafficAllowed([out, aPolicy({})], friend, web, 80));
   });
 
-  it('throws for a policy with unsupported fields', () => {
-    for (const spec of [
-      { ingress: [{ from: [{ ipBlock: { cidr: '10.0.0.0/8' } }], ports }] },
-      { ingress: [{ ports: [{ port: 80, endPort: 90, protocol: 'TCP' }] }] },
-      { ingress: [{ from: [], ports }] },
-      { ingress: [{}] },
-      { podSelector: { matchExpressions: [] } },
-    ]) {
-      assert.throws(() => isTrafficAllowed([aPolicy(spec)], friend, web, 80), JSON.stringify(spec));
-    }
+  const withApp = (operator: string) => ({
+    from: [{ podSelector: { matchExpressions: [{ key: 'app', operator, values: ['friend'] }] } }],
   });
+  for (const [rule, verdict] of [
+    [{}, 'allowed'],
+    [{ from: [], ports: [{ port: 70, endPort: 90 }] }, 'allowed'],
+    [{ ports: [{ port: 80, protocol: 'UDP' }] }, 'denied'],
+    [withApp('In'), 'allowed'],
+    [withApp('NotIn'), 'denied'],
+    [{ from: [{ ipBlock: { cidr: '10.0.0.0/8' } }] }, 'unknown'],
+    [{ from: [{ namespaceSelector: { matchLabels: { team: 'shop' } } }] }, 'unknown'],
+  ] as const) {
+    it(`is ${verdict} for the rule ${JSON.stringify(rule)}`, () => {
+      assert.equal(
+        evaluateTraffic([Object(aPolicy({ ingress: [rule] }))], { from: friend, to: web, port: 80 }),
+        verdict,
+      );
+    });
+  }
 });

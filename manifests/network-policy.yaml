@@ -1,0 +1,52 @@
+# Allows the connections of the operator if its namespace denies traffic by default.
+# Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
+# Sources: sha256:1528e3ddb24464c1d63066509e17e915ae8b5e26c8cdac7a9de5ee5d97950e82
+#
+#   kubectl apply --server-side -f network-policy.yaml
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: quorate-operator
+  namespace: quorate-system
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate
+    app.kubernetes.io/name: quorate
+    app.kubernetes.io/version: 0.1.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: quorate
+      app.kubernetes.io/component: operator
+      app.kubernetes.io/instance: "quorate"
+  policyTypes: [Ingress, Egress]
+  # Kubelet probes need no rule, because a node can always reach its own Pods.
+  ingress:
+    - ports:
+      - port: metrics
+        protocol: TCP
+  egress:
+    # To the API server, which a selector cannot match.
+    - ports:
+        - port: 443
+          protocol: TCP
+        - port: 6443
+          protocol: TCP
+    - ports:
+      - port: 2379
+        protocol: TCP
+    - ports:
+      - port: 2382
+        protocol: TCP
+      - port: 2383
+        protocol: TCP
+    - ports:
+      - port: 53
+        protocol: UDP
+      - port: 53
+        protocol: TCP
+      - port: 5353
+        protocol: UDP
+      - port: 5353
+        protocol: TCP

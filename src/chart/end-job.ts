@@ -1,0 +1,92 @@
+/**
+ * Lets a Job of the chart end itself, because no operator does so. A sidecar that an add-on has injected keeps the Pod
+ * running after the task, which would block Helm or the schedule.
+ */
+
+import type { JobSpec, KubeMetadata } from '../adapters/kube/kubernetes-models.ts';
+import { POD } from '../adapters/kube/resource-type.ts';
+import type { Annotations } from '../api/types/kubernetes.ts';
+import { isPermanent } from '../jobs/job-runtime/job-errors.ts';
+import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
+import { JOB_FAILURE_ANNOTATION } from '../resources/chart-annotation.ts';
+import { JOB } from '../resources/kubernetes-resource-kinds.ts';
+import { pause } from '../runtime/abort-signals.ts';
+import { errorText } from '../runtime/error-text.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { POD_NAME_VARIABLE } from './config.ts';
+import { type ChartContext, mustSucceed, openChartContext, readObject } from './job-context.ts';
+
+type TaskResult = {
+  /** Undefined if the task has succeeded. */
+  readonly failure: { readonly message: string; readonly isPermanent: boolean } | undefined;
+  /** Whether the Job may patch Pods. The Jobs of a schedule may not, because that would let them run any image. */
+  readonly canPatchPod: boolean;
+};
+
+type Task = (environment: JobEnvironment, logger: Logger, signal: AbortSignal) => Promise<void>;
+
+/** The attempts outlast a restart of the API server. */
+const ATTEMPTS_MAX = 6;
+const RETRY_MS = 5_000;
+
+/** Returns a task that ends its Job after `task`. Kubernetes itself handles a Pod that is being deleted. */
+export function thenEndJob(task: Task, options: Pick<TaskResult, 'canPatchPod'>): Task {
+  return async (environment, logger, signal) => {
+    const end = async (failure: TaskResult['failure']): Promise<void> => {
+      await using context = openChartContext(environment, logger);
+      for (let attempt = 0; attempt < ATTEMPTS_MAX && !signal.aborted; attempt++) {
+        try {
+          return await endJob(context, { ...options, failure }, signal);
+        } catch (error) {
+          logger.warn(errorText(error));
+          await pause(RETRY_MS, signal);
+        }
+      }
+    };
+
+    await task(environment, logger, signal).catch(async (error: unknown) => {
+      await end({ message: errorText(error), isPermanent: isPermanent(error) });
+      throw error;
+    });
+    await end(undefined);
+  };
+}
+
+async function endJob(
+  context: Pick<ChartContext, 'api' | 'config' | 'environment'>,
+  { failure, canPatchPod }: TaskResult,
+  signal: AbortSignal,
+): Promise<void> {
+  const { api, config, environment } = context;
+  const podName = environment[POD_NAME_VARIABLE];
+  const pod = podName === undefined ? undefined : await readObject(context, POD, podName, signal);
+  const job = pod?.metadata.ownerReferences?.find(({ kind }) => kind === JOB.kind);
+  if (pod === undefined || job === undefined) {
+    return;
+  }
+
+  const { namespace } = config;
+  const patchJob = async (spec: Partial<JobSpec>, annotations?: Annotations): Promise<void> => {
+    const metadata: KubeMetadata = { namespace, name: job.name, uid: job.uid, annotations };
+    mustSucceed(`end Job ${job.name}`, await api.apply(JOB, { metadata, spec }, signal));
+  };
+
+  if (failure?.isPermanent) {
+    await patchJob({ backoffLimit: 0 });
+  }
+  if (pod.spec?.containers.length === 1) {
+    return;
+  }
+
+  if (failure === undefined) {
+    // An indexed Job that needs no more completions is complete, and Kubernetes deletes its Pod.
+    await patchJob({ completions: 0, parallelism: 0 });
+  } else if (canPatchPod) {
+    // The Pod fails and keeps its log, as it would without the sidecar.
+    const { name, uid } = pod.metadata;
+    const expired = { metadata: { namespace, name, uid }, spec: { activeDeadlineSeconds: 1 } };
+    mustSucceed(`end Pod ${name}`, await api.apply(POD, expired, signal));
+  } else {
+    await patchJob({ activeDeadlineSeconds: 1 }, { [JOB_FAILURE_ANNOTATION]: failure.message });
+  }
+}
