@@ -9,6 +9,7 @@ import type { DiscardedCopy } from '../../src/model/member-volume-state.ts';
 import type { MigrationRecord } from '../../src/model/migration/migration-record.ts';
 import type { ContainerTermination } from '../../src/model/peer-pod-state.ts';
 import type { FenceRecord } from '../../src/model/recovery-fencing-record.ts';
+import type { Delivery } from '../../src/model/restore-delivery-record.ts';
 import type { RollbackRecord } from '../../src/model/restore-rollback-record.ts';
 import type { RestoredDataLocation } from '../../src/model/restored-data-location.ts';
 import type { Marker } from '../../src/model/volume-identity-marker.ts';
@@ -83,6 +84,7 @@ export type ApiState = {
   readonly dataReturn?: RollbackRecord;
   readonly adoption?: AdoptionRecord;
   readonly hold?: FenceRecord | undefined;
+  readonly delivery?: Delivery | undefined;
   readonly applied?: AppliedIndexRecord;
   readonly migration?: MigrationRecord | undefined;
   /** By ordinal. */

@@ -77,6 +77,7 @@ function recordOf({
   dataReturn,
   adoption,
   hold,
+  delivery,
   applied,
   migration,
 }: ApiState): VersionedRecord | 'absent' {
@@ -89,6 +90,7 @@ function recordOf({
         ...(dataReturn === undefined ? {} : { dataReturn }),
         ...(adoption === undefined ? {} : { adoption }),
         ...(hold === undefined ? {} : { hold }),
+        ...(delivery && { delivery }),
         ...(applied === undefined ? {} : { applied }),
         ...(migration === undefined ? {} : { migration }),
       };

@@ -193,7 +193,7 @@ export class InvariantChecker {
     if (spec.dryRun || (isPointless && !this.#stage.mayLoseQuorum)) {
       this.#fail('checksComeFirst', `the members are stopped for ${JSON.stringify(spec)}`);
     }
-    if (!this.#stage.mayLoseQuorum && !copy.wasDownloaded) {
+    if (spec.restoreType === 'Replace' && !this.#stage.mayLoseQuorum && !copy.wasDownloaded) {
       this.#fail('dataArrivesFirst', 'the members are stopped before any of them has the restored data');
     }
     if ((this.#used.get(requestOf(copy.restore)) ?? metadata.uid) !== metadata.uid) {
