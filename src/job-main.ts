@@ -35,10 +35,10 @@ const TASKS = {
   check: runStoreCheck,
   drill: runRestoreTest,
   defrag: runDefrag,
-  'chart-prepare': thenEndJob(runPrepare, { canPatchPod: true }),
-  'chart-setup': thenEndJob(runSetup, { canPatchPod: true }),
-  'chart-backup': thenEndJob(runChartBackup, { canPatchPod: false }),
-  'chart-defrag': thenEndJob(runChartDefrag, { canPatchPod: false }),
+  'chart-prepare': thenEndJob(runPrepare),
+  'chart-setup': thenEndJob(runSetup),
+  'chart-backup': thenEndJob(runChartBackup),
+  'chart-defrag': thenEndJob(runChartDefrag),
 };
 
 const stop = new AbortController();

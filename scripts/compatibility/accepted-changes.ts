@@ -24,6 +24,17 @@ export const ACCEPTED_CHANGES: readonly { readonly reason: string; readonly chan
     ],
   },
   {
+    reason: 'The rule was rewritten for the cost estimate of Kubernetes 1.25, and accepts the same values.',
+    changes: [
+      'EtcdBackup/v1alpha1.spec.schedule has the rule "CRON_TZ in schedule must be an IANA time" (737f3d)',
+      'EtcdBackup/v1alpha1.spec.drill.schedule has the rule "CRON_TZ in drill.schedule must be an IAN" (737f3d)',
+      'EtcdCluster/v1alpha1.spec has the rule "version (default: the newest 3.6) must m" (91151b)',
+      'EtcdCluster/v1alpha1.spec.maintenance.defrag.schedule has the rule "CRON_TZ in maintenance.defrag.schedule m" (737f3d)',
+      'EtcdRestore/v1alpha1.spec.clusterTemplate has the rule "version (default: the newest 3.6) must m" (91151b)',
+      'EtcdRestore/v1alpha1.spec.clusterTemplate.maintenance.defrag.schedule has the rule "CRON_TZ in maintenance.defrag.schedule m" (737f3d)',
+    ],
+  },
+  {
     reason:
       'These values deleted every backup. Existing objects keep working, and the value is ignored in them.',
     changes: [

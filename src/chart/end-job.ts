@@ -16,12 +16,8 @@ import type { Logger } from '../runtime/logger.ts';
 import { POD_NAME_VARIABLE } from './config.ts';
 import { type ChartContext, mustSucceed, openChartContext, readObject } from './job-context.ts';
 
-type TaskResult = {
-  /** Undefined if the task has succeeded. */
-  readonly failure: { readonly message: string; readonly isPermanent: boolean } | undefined;
-  /** Whether the Job may patch Pods. The Jobs of a schedule may not, because that would let them run any image. */
-  readonly canPatchPod: boolean;
-};
+/** Undefined if the task has succeeded. */
+type TaskFailure = { readonly message: string; readonly isPermanent: boolean } | undefined;
 
 type Task = (environment: JobEnvironment, logger: Logger, signal: AbortSignal) => Promise<void>;
 
@@ -30,13 +26,13 @@ const ATTEMPTS_MAX = 6;
 const RETRY_MS = 5_000;
 
 /** Returns a task that ends its Job after `task`. Kubernetes itself handles a Pod that is being deleted. */
-export function thenEndJob(task: Task, options: Pick<TaskResult, 'canPatchPod'>): Task {
+export function thenEndJob(task: Task): Task {
   return async (environment, logger, signal) => {
-    const end = async (failure: TaskResult['failure']): Promise<void> => {
+    const end = async (failure: TaskFailure): Promise<void> => {
       await using context = openChartContext(environment, logger);
       for (let attempt = 0; attempt < ATTEMPTS_MAX && !signal.aborted; attempt++) {
         try {
-          return await endJob(context, { ...options, failure }, signal);
+          return await endJob(context, failure, signal);
         } catch (error) {
           logger.warn(errorText(error));
           await pause(RETRY_MS, signal);
@@ -54,7 +50,7 @@ export function thenEndJob(task: Task, options: Pick<TaskResult, 'canPatchPod'>)
 
 async function endJob(
   context: Pick<ChartContext, 'api' | 'config' | 'environment'>,
-  { failure, canPatchPod }: TaskResult,
+  failure: TaskFailure,
   signal: AbortSignal,
 ): Promise<void> {
   const { api, config, environment } = context;
@@ -71,6 +67,13 @@ async function endJob(
     mustSucceed(`end Job ${job.name}`, await api.apply(JOB, { metadata, spec }, signal));
   };
 
+  if (failure !== undefined && pod.spec?.restartPolicy === 'OnFailure') {
+    // Kubernetes restarts the task, and deletes the Pod with its log after the last attempt.
+    await patchJob(failure.isPermanent ? { activeDeadlineSeconds: 1 } : {}, {
+      [JOB_FAILURE_ANNOTATION]: failure.message,
+    });
+    return;
+  }
   if (failure?.isPermanent) {
     await patchJob({ backoffLimit: 0 });
   }
@@ -81,12 +84,10 @@ async function endJob(
   if (failure === undefined) {
     // An indexed Job that needs no more completions is complete, and Kubernetes deletes its Pod.
     await patchJob({ completions: 0, parallelism: 0 });
-  } else if (canPatchPod) {
+  } else {
     // The Pod fails and keeps its log, as it would without the sidecar.
     const { name, uid } = pod.metadata;
     const expired = { metadata: { namespace, name, uid }, spec: { activeDeadlineSeconds: 1 } };
     mustSucceed(`end Pod ${name}`, await api.apply(POD, expired, signal));
-  } else {
-    await patchJob({ activeDeadlineSeconds: 1 }, { [JOB_FAILURE_ANNOTATION]: failure.message });
   }
 }

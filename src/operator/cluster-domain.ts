@@ -47,7 +47,10 @@ export async function findClusterDomain(
     const [configured, inPodDomain] = await Promise.all([resolve(name), resolve(own)]);
     // The cluster's DNS forwards a domain that it does not serve, and the next server may never answer.
     answersForOwn = inPodDomain.kind === 'found' && configured.kind === 'unknown' ? answersForOwn + 1 : 0;
-    if (resolvesOnlyInPodDomain(configured, inPodDomain) || answersForOwn >= TRIES_MAX / 2) {
+    if (answersForOwn >= TRIES_MAX / 2) {
+      return { name: flag === AUTO ? own : name };
+    }
+    if (resolvesOnlyInPodDomain(configured, inPodDomain)) {
       return flag === AUTO ? { name: own } : { name: own, advice: wrongFlagMessage(flag, own) };
     }
     if (configured.kind === 'found' && inPodDomain.kind !== 'unknown') {

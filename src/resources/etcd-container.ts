@@ -35,11 +35,14 @@ const GO_ENVIRONMENT: readonly EnvVar[] = [
   { name: 'NO_PROXY', value: '*' },
 ];
 
-/** Extends a user's own `NO_PROXY` in the etcd container, which would otherwise send peer traffic to a proxy. */
+/**
+ * Extends a user's own `NO_PROXY` in the etcd container, which would otherwise send peer traffic to a proxy. A
+ * reference is dropped, because `*` includes any value.
+ */
 export function withoutPeerProxy(container: Container): Container {
   const extended = (variable: EnvVar): EnvVar =>
-    variable.name === 'NO_PROXY' && variable.value !== '*' && variable.valueFrom === undefined
-      ? { ...variable, value: `${variable.value ?? ''},*` }
+    variable.name === 'NO_PROXY' && variable.value !== '*'
+      ? { name: variable.name, value: `${variable.value ?? ''},*` }
       : variable;
   return container.name === ETCD_CONTAINER && Array.isArray(container.env)
     ? { ...container, env: container.env.map(extended) }

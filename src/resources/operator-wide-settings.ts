@@ -38,6 +38,8 @@ export type ResourceSettings = {
 
 /** The first Kubernetes minor version that supports each field. */
 export const SUPPORTED_SINCE_MINOR = {
+  /** PodDisruptionBudget `unhealthyPodEvictionPolicy`. It is enabled by default since 1.27. */
+  unhealthyPodEviction: 26,
   /** StatefulSet `persistentVolumeClaimRetentionPolicy`. It is enabled by default since 1.27. */
   claimRetention: 23,
   /** CronJob `timeZone`. 1.24 has the field, but drops it by default. */

@@ -9,6 +9,8 @@ import {
   BACKED_UP,
   CURRENT,
   createBackedUpCluster,
+  followAdvice,
+  limitPods,
   loseQuorum,
   messageIfTrue,
   REPLACE,
@@ -29,6 +31,9 @@ async function useOwnPolicies(cluster: TestCluster, edit: (text: string) => stri
   await cluster.edit({ security: { networkPolicy: false } });
   await kubectl.must(['wait', '--for=delete', ...generated]);
 }
+
+/** The user's own list of exceptions, which does not include the members. */
+const PROXY_EXCEPTIONS = { name: 'NO_PROXY', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } };
 
 const doctor = ({ testbed }: TestCluster) => runCommands(testbed, 'kubectl etcd doctor demo || true');
 
@@ -116,5 +121,66 @@ e2eTest(
     await loseQuorum(cluster);
     await untilHealthy(0);
     assert.match(await requestEviction(space, 'demo-0'), /disruption budget/);
+  },
+);
+
+e2eTest(
+  'a recovery is offered while lost members cannot start, and the generated policies unblock it',
+  { minutes: 8 },
+  async (testbed) => {
+    const { space } = testbed;
+    const cluster = await applyCluster(testbed, { spec: { size: 3, storage: { medium: 'Ephemeral' } } });
+    await cluster.untilSettled({ size: 3 });
+    await useOwnPolicies(cluster, (text) => text.replaceAll('"port": 2384', '"port": 9'));
+
+    await limitPods(space, 0);
+    await space.kubectl.must(['delete', 'pod', 'demo-1', 'demo-2'], { timeoutMs: 120_000 });
+    await followAdvice(cluster);
+    await limitPods(space, undefined);
+
+    const delivering = '--for=jsonpath={.status.conditions[0].reason}=Delivering';
+    await space.kubectl.must(['wait', 'etcdrestore/demo-recovery-g2', '--for=create']);
+    await space.kubectl.must(['wait', 'etcdrestore/demo-recovery-g2', delivering, '--timeout=3m'], {
+      timeoutMs: 200_000,
+    });
+    await cluster.edit({ security: { networkPolicy: true } });
+    assert.equal(await resultOf(space, 'demo-recovery-g2'), 'Completed Completed');
+  },
+);
+
+e2eTest(
+  'the member that has received the data seeds a restore while the first member is cut off',
+  { minutes: 8 },
+  async (testbed) => {
+    const { space } = testbed;
+    const cluster = await createBackedUpCluster(testbed, {
+      size: 3,
+      podTemplate: { env: [PROXY_EXCEPTIONS] },
+    });
+    assert.match(await runCommands(testbed, 'kubectl etcd shell demo -- get shop/kept </dev/null'), /yes/);
+
+    await useOwnPolicies(cluster, (text) => {
+      const list = JSON.parse(text);
+      const [members] = list.items;
+      const egress = members.spec.egress.filter(({ to }: { to: unknown }) => to === undefined);
+      list.items.push({
+        ...members,
+        metadata: { name: 'platform' },
+        spec: { ...members.spec, ingress: [], egress },
+      });
+      const matchExpressions = [
+        { key: 'statefulset.kubernetes.io/pod-name', operator: 'NotIn', values: ['demo-0'] },
+      ];
+      members.spec.podSelector = { ...members.spec.podSelector, matchExpressions };
+      return JSON.stringify(list);
+    });
+    await replacePods(cluster, ['demo-0']);
+
+    const { clusterID } = cluster.status();
+    await beginRestore(space, 'real', REPLACE);
+    await space.view.until(
+      'two members serve the restored data',
+      () => (cluster.status().clusterID ?? clusterID) !== clusterID && cluster.status().readyReplicas === 2,
+    );
   },
 );

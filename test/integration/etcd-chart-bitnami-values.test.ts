@@ -106,12 +106,13 @@ it('takes backups to the PVC of disasterRecovery, which outlives the release', (
   );
 });
 
-it('defragments on a schedule, without RBAC permissions', () => {
-  const { find, objects } = render({ defrag: { enabled: true, cronjob: { podLabels: { a: 'b' } } } });
-  const kinds = objects
-    .filter(({ metadata }) => metadata.name === 'shop-etcd-defrag')
-    .map(({ kind }) => kind);
-  assert.deepEqual(kinds.sort(), ['CronJob', 'ServiceAccount']);
+it('defragments on a schedule, with permissions only to end its Job', () => {
+  const { find } = render({ defrag: { enabled: true, cronjob: { podLabels: { a: 'b' } } } });
+  const { rules } = find('Role', 'shop-etcd-defrag');
+  assert.deepEqual(
+    rules.flatMap(({ resources }: { resources: string[] }) => resources),
+    ['jobs', 'pods'],
+  );
   const { spec } = find('CronJob', 'shop-etcd-defrag');
   const { metadata, spec: pod } = spec.jobTemplate.spec.template;
   assert.deepEqual(

@@ -113,7 +113,12 @@ it('the status names an admission webhook that keeps failing', async (t) => {
     sideEffects: 'None',
     clientConfig: { service: { namespace: cluster.namespace, name: 'missing' } },
     rules: [
-      { apiGroups: ['networking.k8s.io'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['*'] },
+      {
+        apiGroups: ['networking.k8s.io'],
+        apiVersions: ['v1'],
+        operations: ['CREATE'],
+        resources: ['networkpolicies'],
+      },
     ],
     namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': cluster.namespace } },
   };

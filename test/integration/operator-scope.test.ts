@@ -73,7 +73,11 @@ describe('an operator with the RBAC rules of its chart', () => {
     await cluster.untilSettled();
     await cluster.remove();
     await cluster.gone();
-    assert.deepEqual(watched.forbidden, []);
+    // Nodes have their own ClusterRole, without which the operator must work too.
+    assert.deepEqual(
+      watched.forbidden.filter(({ kind }) => kind !== 'Node'),
+      [],
+    );
   });
 });
 

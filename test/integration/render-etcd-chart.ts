@@ -31,7 +31,11 @@ export function render(values: object, chart = CHART_DIRECTORY) {
     variable,
     version: variable('QUORATE_ETCD_VERSION'),
     options: JSON.parse(variable('QUORATE_ETCD_OPTIONS')),
-    config: parseChartConfig(all('Job')[0].spec.template.spec.containers[0].env.at(-1).value),
+    config: parseChartConfig(
+      all('Job')[0].spec.template.spec.containers[0].env.find(
+        ({ name }: { name: string }) => name === 'QUORATE_CHART',
+      ).value,
+    ),
     notes: String(set.metadata.annotations['etcd.etcd.io/values-notes'] ?? ''),
   };
 }

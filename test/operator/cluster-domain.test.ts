@@ -61,6 +61,11 @@ const CASES: Readonly<Record<string, Case>> = {
     says: { 'corp.internal': found(API), 'cluster.local': { kind: 'unknown', why: 'SERVFAIL' } },
     expected: 'corp.internal',
   },
+  'the flag if its lookups keep failing': {
+    flag: 'old.example',
+    says: { 'cluster.local': found(API), 'old.example': { kind: 'unknown', why: 'SERVFAIL' } },
+    expected: 'old.example',
+  },
   'cluster.local if both domains resolve, because existing clusters may use it': {
     flag: 'auto',
     resolvConf: searching('corp.internal'),

@@ -5,9 +5,11 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import { rolledBackFrom } from '../../model/applied-index-record.ts';
 import type { LogEnd } from '../../model/last-wal-entry.ts';
 import { quorumOf } from '../../model/member.ts';
+import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import type { Survivor } from '../../model/surviving-member.ts';
 import { isNoQuorumReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import { isEphemeral } from '../desired-spec.ts';
 import { findCondition } from '../status-conditions.ts';
 import { generationOf, migrationOfCluster } from './cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from './last-known-member-list.ts';
@@ -158,15 +160,28 @@ export function logEndOf(entry: AgentStatus['lastEntry']): LogEnd | undefined {
   return term === undefined || index === undefined ? undefined : { term, index };
 }
 
-/** Returns a clause if the agent of this member reports that its data is gone. */
+/** Returns a clause if this member's volume no longer exists, or its agent reports that its data is gone. */
 export function describeLostData(observed: ObservedCluster, name: string): string | undefined {
   const pod = observed.pods.find((each) => each.name === name);
   const status = freshStatus(observed, pod);
+  if (status === undefined && isVolumeGone(observed, name, pod)) {
+    return 'volume was deleted';
+  }
   if (status?.damage !== undefined) {
     const { lastEntry: last } = status;
     return `data is damaged${last && 'index' in last ? `, with a WAL up to entry ${last.index}` : ''}: ${status.damage}`;
   }
   return status?.data === null && !status.hasData && status.isEmpty !== false ? 'volume is empty' : undefined;
+}
+
+/** If no PVC is known at all, the PVCs may only be unreadable. */
+function isVolumeGone(observed: ObservedCluster, name: string, pod: ObservedPod | undefined): boolean {
+  const { cluster, claims } = observed;
+  const ordinal = ordinalOfPodName(cluster.metadata.name, name);
+  const hasNoClaim =
+    claims.length > 0 &&
+    !claims.some((claim) => claim.ordinal === ordinal && (claim.hasVolume || !claim.isNew));
+  return ordinal !== undefined && pod?.nodeName === undefined && (isEphemeral(observed) || hasNoClaim);
 }
 
 /**

@@ -49,7 +49,7 @@ export function proxyExceptionFor(
   const host = URL.parse((s3 ?? gcs ?? azure)?.endpoint ?? '')?.hostname ?? '';
   const exceptions = (environment['no_proxy'] || environment['NO_PROXY'] || '').split(',').filter(Boolean);
   const value = [...new Set([...exceptions, host])].join(',');
-  return /^[\w-]+$|\.svc(\.|$)/.test(host) && !exceptions.includes('*')
+  return /^[\w-]+$|\.svc(\.[\w.-]*(local|internal))?$/.test(host) && !exceptions.includes('*')
     ? { NO_PROXY: value, no_proxy: value }
     : {};
 }

@@ -1,4 +1,6 @@
 /** The cutover to the restored data, and the states after it: Blocked, Seeding, Joining and RollingBack. */
+
+import { ordinalOfPodName } from '../member-names-and-urls.ts';
 import { isSameSelection } from '../restore-progress-record.ts';
 import type { RestoredDataLocation } from '../restored-data-location.ts';
 import { abort, unlessAborted } from './abort.ts';
@@ -53,11 +55,14 @@ export function cutOver(running: Running, job: ServingJob): RestoreAction {
     cutover: { generation, hadQuorum: cluster.quorum === 'serving', podUids },
     offered: [job.data],
   };
+  // The first member is the usual seed, but another one has received the data if the first did not respond.
+  const recipient = ordinalOfPodName(cluster.name, active.delivery?.to ?? '') ?? 0;
+  const seed = survivor?.ordinal ?? (recipient > 0 && recipient < cluster.size ? recipient : undefined);
   const source: RestoredDataLocation = {
     generation,
     by: active.uid,
     ...locationOf(job),
-    ...(survivor === undefined ? {} : { seed: survivor.ordinal }),
+    ...(seed !== undefined && { seed }),
     ...(from === undefined ? {} : { replaces: { ...from, at: new Date(nowMs).toISOString() } }),
   };
   return from === undefined

@@ -10,7 +10,7 @@ import type {
 } from '../../adapters/kube/kubernetes-models.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { ProvidedPems, ProvidedSide } from '../../adapters/pki/validate-user-certificates.ts';
-import type { Condition } from '../../api/types/kubernetes.ts';
+import type { Condition, TemplateMetadata } from '../../api/types/kubernetes.ts';
 import type { IssuerReference } from '../../api/types/security-spec.ts';
 import { type DesiredLeaf, LIFE_PER_PERIOD } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object-types.ts';
@@ -135,7 +135,7 @@ async function requestCertificate(
   deps: CertificateDeps,
   { issuer }: IssuerSource,
   { side, name, secret }: TargetSecret,
-  { desiredLeaves, metadataOf }: CertificateSourceRequest,
+  { desiredLeaves, metadataOf, commonMetadata }: CertificateSourceRequest,
   signal: AbortSignal,
 ): Promise<Unusable | undefined> {
   const leaf = desiredLeaves.find((each) => each.name === side);
@@ -147,7 +147,7 @@ async function requestCertificate(
   const outcome = await applyOwned(
     { ...deps, reader: deps.secrets },
     CERTIFICATE,
-    certificateObject(metadata, leaf, issuer),
+    certificateObject(metadata, leaf, issuer, commonMetadata),
     signal,
   );
   if (outcome.kind === 'not-found') {
@@ -194,6 +194,7 @@ const CERTIFICATE: ResourceType<CertificateObject> = {
 type CertificateObject = AppliedObject & {
   readonly spec: {
     readonly secretName: string;
+    readonly secretTemplate?: TemplateMetadata;
     readonly commonName: string;
     readonly dnsNames: readonly string[];
     readonly ipAddresses: readonly string[];
@@ -219,6 +220,7 @@ export function certificateObject(
   metadata: AppliedMetadata,
   { request }: DesiredLeaf,
   issuer: IssuerReference,
+  secretTemplate?: TemplateMetadata,
 ): CertificateObject {
   const { commonName, dnsNames, ipAddresses, lifeMs } = request;
   return {
@@ -227,6 +229,7 @@ export function certificateObject(
     metadata,
     spec: {
       secretName: metadata.name,
+      ...(secretTemplate && { secretTemplate }),
       commonName,
       dnsNames,
       ipAddresses,

@@ -2,6 +2,7 @@
 
 import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
+import type { TemplateMetadata } from '../../api/types/kubernetes.ts';
 import type { TlsSpec } from '../../api/types/security-spec.ts';
 import type { CertificateUser, DesiredLeaf } from '../../cluster/desired-leaves.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
@@ -54,6 +55,8 @@ export type ClusterCertificateOptions = {
    * is sent to cert-manager, but the certificates that it renews automatically are still used.
    */
   readonly isRenewOnly: boolean;
+  /** For the Secrets that cert-manager creates. */
+  readonly commonMetadata?: TemplateMetadata | undefined;
   /** Returns the metadata for the object `name`. */
   readonly metadataOf: (name: string) => AppliedMetadata;
 };

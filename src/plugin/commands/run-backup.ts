@@ -1,8 +1,10 @@
 /** Implements `kubectl etcd backup` and `backups`. */
 
 import type { Command } from 'commander';
-import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import { withCommonMetadata } from '../../resources/object-metadata.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
+import { readCluster } from '../../resources/read/parse-cluster-resource.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -53,7 +55,19 @@ async function createBackup(
     ', so the backup store is unknown. Name an existing EtcdBackup with --like, or create one (see `kubectl explain etcdbackup.spec`).',
   );
   const object = buildManualBackup(cluster, context.namespace, template, Date.now());
-  return (await checkedApi(context).create(ETCD_BACKUP, { ...object })).metadata.name;
+  // A user who may create backups is not always allowed to read the cluster.
+  const found = await context.api.read(
+    ETCD_CLUSTER,
+    { namespace: context.namespace, name: cluster },
+    context.signal,
+  );
+  const common = found.kind === 'done' ? readCluster(found.value).spec.commonMetadata : undefined;
+  return (
+    await checkedApi(context).create(ETCD_BACKUP, {
+      ...object,
+      metadata: withCommonMetadata(object.metadata, common),
+    })
+  ).metadata.name;
 }
 
 function waitForBackup(context: CommandContext, name: string): Promise<CachedBackup> {

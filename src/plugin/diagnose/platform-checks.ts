@@ -62,7 +62,8 @@ function evaluateFlows(facts: DoctorFacts, policies: readonly NetworkPolicy[]) {
       .filter((from) => from in pods && to !== 'operator' && ports.length > 0)
       .map((from) => {
         const verdictOf = (source: NetworkPod | undefined): TrafficVerdict =>
-          bestVerdictOf(
+          verdictOfPorts(
+            to,
             usedPorts(facts, ports).map((port) =>
               evaluateTraffic(policies, { ...port, from: source, to: pods[to]?.[0] }),
             ),
@@ -74,13 +75,19 @@ function evaluateFlows(facts: DoctorFacts, policies: readonly NetworkPolicy[]) {
   );
 }
 
-/** The ports of a flow are alternatives. The TLS mode selects the port of the agents. */
+/** The ports of a flow are alternatives. The port behind the API server's Service is not known. */
+function verdictOfPorts(to: Party, verdicts: readonly TrafficVerdict[]): TrafficVerdict {
+  return to === 'api' && new Set(verdicts).size > 1 ? 'unknown' : bestVerdictOf(verdicts);
+}
+
+/** The TLS mode selects the port of the agents. Resolvers use TCP only after a response over UDP. */
 function usedPorts(
   { cluster }: DoctorFacts,
   ports: readonly NetworkPolicyPort[],
 ): readonly NetworkPolicyPort[] {
   const unused = isPlain(tlsGoalOf(cluster.spec.security)) ? PORTS.agentTls : PORTS.agent;
-  return ports.filter(({ port }) => port !== unused);
+  const udp = ports.filter(({ protocol }) => protocol === 'UDP');
+  return udp.length > 0 ? udp : ports.filter(({ port }) => port !== unused);
 }
 
 /** A Pod is undefined if its labels are not known. */

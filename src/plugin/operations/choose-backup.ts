@@ -80,7 +80,9 @@ export function chooseSource(
   const exact = stored.find(({ status }) => status.storagePath === value);
   const directory = value.replace(/[^/]*$/, '');
   const sameStore = findTemplateBackup(
-    stored.filter(({ status }) => status.storagePath?.includes(directory)),
+    stored
+      .filter(({ status }) => status.storagePath?.includes(directory))
+      .map((run) => backups.find(({ name }) => name === run.schedule) ?? run),
   );
   return { backup: exact ?? sameStore ?? chooseBackup(backups, cluster, undefined, hint), path: value };
 }

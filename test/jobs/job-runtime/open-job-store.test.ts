@@ -101,7 +101,7 @@ it('only a store in the Kubernetes cluster bypasses the proxy', () => {
       { storageType: 'S3', s3: { bucket: 'b', endpoint: `http://${host}:9000` } },
       { NO_PROXY: 'localhost' },
     )['no_proxy'];
-  assert.deepEqual(['minio', 'minio.ops.svc', 's3.example'].map(exceptionsFor), [
+  assert.deepEqual(['minio', 'minio.ops.svc', 's3.svc.example.com'].map(exceptionsFor), [
     'localhost,minio',
     'localhost,minio.ops.svc',
     undefined,

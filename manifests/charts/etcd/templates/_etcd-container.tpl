@@ -46,7 +46,7 @@
 {{- end -}}
 {{- end -}}
 {{- /* Peer traffic must not go through a proxy, whatever exceptions the user lists. */ -}}
-{{- range $env }}{{ if and (eq .name "NO_PROXY") (not .valueFrom) (ne (toString .value) "*") }}{{ $_ := set . "value" (print .value ",*") }}{{ end }}{{ end -}}
+{{- range $env }}{{ if and (eq .name "NO_PROXY") (ne (toString .value) "*") }}{{ $_ := set (unset . "valueFrom") "value" (print (.value | default "") ",*") }}{{ end }}{{ end -}}
 {{- $_ := set $etcd "env" $env -}}
 
 {{- range $values.extraVolumeMounts -}}

@@ -16,6 +16,8 @@
 {{- $_ := set $spec "tolerations" (concat ($own.tolerations | default list) $deadNode $spec.tolerations | uniq) -}}
 {{- /* The template of a CronJob gets no default for this field. */ -}}
 {{- if has .task (list "backup" "defrag") }}{{ $_ := set $job "completions" 1 }}{{ end -}}
+{{- /* An injected sidecar keeps a Pod from failing, so the task of a schedule is retried within its Pod. */ -}}
+{{- if has .task (list "backup" "defrag") }}{{ $_ := set $spec "restartPolicy" "OnFailure" }}{{ end -}}
 {{- with $own.activeDeadlineSeconds }}{{ $_ := set $job "activeDeadlineSeconds" . }}{{ end -}}
 {{- if eq .task "prepare" }}{{ include "quorate.adaptHook" (dict "root" $root "job" $job) }}{{ end -}}
 {{- $usesStore := and (or $restores (eq .task "backup")) (include "quorate.store" $root) -}}

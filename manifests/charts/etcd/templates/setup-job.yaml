@@ -1,7 +1,7 @@
 {{- include "quorate.init" . -}}
 {{- /* This is not a hook. With --wait, a hook would wait for applications that cannot start until it has run. */ -}}
 {{- $name := include "quorate.fullname" . -}}
-{{ include "quorate.account" (dict "root" . "task" "setup" "otherAccount" .Values.backup.serviceAccountName) }}
+{{ include "quorate.account" (dict "root" . "task" "setup" "otherAccount" (and .Values.restore.name .Values.backup.serviceAccountName)) }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -47,6 +47,9 @@ spec:
   {{- /* An eviction deletes ephemeral data, which fewer than three members cannot restore. */}}
   maxUnavailable: {{ .Values.pdb.maxUnavailable | default (or .Values.persistence.enabled (ge (int .Values.replicaCount) 3) | ternary 1 0) }}
   {{- end }}
+  {{- if and .Values.persistence.enabled (eq (int .Values.replicaCount) 1) }}
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- end }}
   selector:
     matchLabels: {{- include "quorate.selector" . | nindent 6 }}
 {{- end }}

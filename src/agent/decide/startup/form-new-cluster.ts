@@ -120,7 +120,7 @@ function waitForSeedTurn(view: MemberView): Decision | undefined {
       : wait(
           'forming',
           'SeedElsewhere',
-          `Waiting for ${memberNameOf(view.self.names, chosen)} to create the recovered cluster, because the recovery uses the data on its volume.`,
+          `Waiting for ${memberNameOf(view.self.names, chosen)} to create the cluster, because the data for that cluster is on its volume.`,
         );
   }
 

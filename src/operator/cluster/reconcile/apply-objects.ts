@@ -5,6 +5,8 @@ import { appliedKindOf, CRON_JOB, STATEFUL_SET } from '../../../resources/kubern
 import { isManagedForCluster } from '../../../resources/labels.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from '../../../resources/maintenance/defrag-settings.ts';
+import { networkPolicies } from '../../../resources/network-policy.ts';
+import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import { isNameTaken } from '../../objects/applied-objects.ts';
@@ -49,6 +51,13 @@ export const applyObjects: ReconcileStep = async (context, signal) => {
     const results = await Promise.all(stage.map((object) => applyOne(context, object, signal)));
     return results.find((end) => end.kind !== 'continue') ?? CONTINUE;
   });
+};
+
+/** A restore that has stopped the members may be waiting for a connection that only these policies allow. */
+export const applyPoliciesForRestore: ReconcileStep = (context, signal) => {
+  const { observed, resolved } = context;
+  const isDue = isFrozenForRestore(observed) && resolved.spec.security?.networkPolicy === true;
+  return runForEach(isDue ? networkPolicies(resolved) : [], (policy) => applyOne(context, policy, signal));
 };
 
 /** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */

@@ -8,7 +8,12 @@ import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import { bytesWhileGrowing } from '../plan/plan-storage-changes.ts';
-import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-objects.ts';
+import {
+  applyDefragSchedule,
+  applyObjects,
+  applyPoliciesForRestore,
+  removeSurplus,
+} from './apply-objects.ts';
 import { checkNewVolume } from './check-new-volume.ts';
 import { ensureClusterFinalizer, ensureRecord } from './initialize-cluster.ts';
 import {
@@ -70,6 +75,7 @@ const STEPS: readonly NamedStep<ReconcileContext>[] = [
   ['restore', awaitRestore],
   ['recovery', beginRecovery],
   ['old-data', applyOldDataDecision],
+  ['policies', applyPoliciesForRestore],
   ['restore', freezeForRestore],
   ['signing-key', checkSigningKey],
   ['storage', correctStorage],

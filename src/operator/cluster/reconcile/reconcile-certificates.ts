@@ -140,6 +140,7 @@ function certificatesOf(
       memberHostOf(names, podNameOf(name, ordinal), namespace, clusterDomain),
     ),
     users: certificateUsersOf(observed.cluster.spec.security ?? {}),
+    commonMetadata: observed.cluster.spec.commonMetadata,
     request: observed.cluster.metadata.annotations?.[ROTATE_ANNOTATION] ?? '',
     statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
     isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),

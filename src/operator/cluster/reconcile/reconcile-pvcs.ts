@@ -33,8 +33,10 @@ import {
  */
 export const createMemberPvcs: ReconcileStep = async (context, signal) => {
   const { name, statefulSet, claims } = context.observed;
+  // A policy can reject the PVCs from the template, which lacks the labels that were added to the spec later.
+  const first = statefulSet?.problem === undefined ? (statefulSet?.replicas ?? 0) : 0;
   const missing = ordinalsOf(context.plan.size.replicas)
-    .slice(statefulSet?.replicas ?? 0)
+    .slice(first)
     .filter((ordinal) => claims.every((claim) => claim.ordinal !== ordinal));
   await Promise.all(missing.map((ordinal) => createPvc(context, claimNameOf(name, ordinal), signal)));
   return CONTINUE;
