@@ -67,7 +67,17 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
       },
     },
     fetchRestored: async ({ url, listSha256 }, signal) => {
-      if (pod.volume.fetched && stage.copies.get(pod.volume.fetched.clusterId)?.listSha256 === listSha256) {
+      // Most downloads before the cutover succeed and are then lost, so that restores also get stuck after it.
+      const isBlocked =
+        stage.faults.isDownloadBlocked &&
+        (world.kube.api.record?.phase !== 'Formed' || listSha256.endsWith('0'));
+      if (
+        !isBlocked &&
+        pod.volume.fetched &&
+        stage.copies.get(pod.volume.fetched.clusterId)?.listSha256 === listSha256
+      ) {
+        const { clusterId, memberId, key } = pod.volume.fetched;
+        truthOf(world, clusterId).ranOn.set(memberId, key);
         return { kind: 'fetched', place: 'restored' };
       }
       pod.volume.fetched = null;
@@ -75,7 +85,7 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
       const copy = [...stage.copies.values()].find(
         (each) => each.url === url && each.listSha256 === listSha256 && each.endedAtMs === undefined,
       );
-      if (copy === undefined || stage.faults.isDownloadBlocked) {
+      if (copy === undefined || isBlocked) {
         throw new Error('connect ECONNREFUSED');
       }
       if (stage.faults.areVolumesSmall && copy.bytes > 4e9) {
