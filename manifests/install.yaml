@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:1528e3ddb24464c1d63066509e17e915ae8b5e26c8cdac7a9de5ee5d97950e82
+# Sources: sha256:38d6aa814deff1111c7f179f68a5c4ae42d039099d19f768f565985aa9954aa9
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -6220,13 +6220,14 @@ rules:
     resources: [etcdclusters/finalizers]
     verbs: [update]
 
-  # Server-side apply needs `create` in addition to `patch` if the object does not exist.
+  # Server-side apply needs `create` in addition to `patch` if the object does not exist. With the same admission plugin, changing
+  # the owners of an object needs `delete`, as in a migration.
   - apiGroups: ['']
     resources: [services, serviceaccounts]
-    verbs: [get, list, watch, create, patch]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
-    verbs: [get, list, watch, create, patch]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
@@ -6241,7 +6242,7 @@ rules:
   # get and update the formation record.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles, rolebindings]
-    verbs: [get, list, watch, create, patch]
+    verbs: [get, list, watch, create, patch, delete]
 
   # The StatefulSet creates the Pods. The operator deletes outdated Pods, one at a time.
   - apiGroups: ['']
@@ -6286,14 +6287,15 @@ metadata:
     app.kubernetes.io/name: quorate
     app.kubernetes.io/version: 0.1.0
 rules:
-  # RBAC rules for managing certificates, granted per namespace. The operator never lists or watches Secrets.
+  # RBAC rules for managing certificates, granted per namespace. The operator never lists, watches or deletes Secrets.
+  # With OwnerReferencesPermissionEnforcement, changing the owners of an object needs `delete`.
   - apiGroups: ['']
     resources: [secrets]
-    verbs: [get, create, update]
+    verbs: [get, create, update, delete]
   # Requests certificates from cert-manager if `spec.security.tls.issuerRef` is set.
   - apiGroups: [cert-manager.io]
     resources: [certificates]
-    verbs: [get, create, patch]
+    verbs: [get, create, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:1528e3ddb24464c1d63066509e17e915ae8b5e26c8cdac7a9de5ee5d97950e82
+# Sources: sha256:38d6aa814deff1111c7f179f68a5c4ae42d039099d19f768f565985aa9954aa9
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

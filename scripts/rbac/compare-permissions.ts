@@ -13,6 +13,13 @@ export type PermissionFindings = {
   readonly idle: readonly string[];
 };
 
+/**
+ * OwnerReferencesPermissionEnforcement requires these permissions to change the owners of an object. The audit log does
+ * not show that check, but a migration on the test cluster fails without them.
+ */
+const FOR_OWNERS =
+  /^delete (services|serviceaccounts|secrets|poddisruptionbudgets|roles|rolebindings|certificates)(\.\S+)?$/;
+
 /** Compares the permissions of one account with its allowed calls. Each finding is a phrase from `permissionText`. */
 export function comparePermissions(
   granted: readonly Permission[],
@@ -24,7 +31,9 @@ export function comparePermissions(
   const grantedTexts = new Set(granted.map(permissionText));
   const unexpected = calls.filter((call) => !granted.some((permission) => allows(permission, call)));
   return {
-    surplus: [...grantedTexts].filter((text) => !usedTexts.has(text) && !Object.hasOwn(exceptions, text)),
+    surplus: [...grantedTexts].filter(
+      (text) => !usedTexts.has(text) && !Object.hasOwn(exceptions, text) && !FOR_OWNERS.test(text),
+    ),
     unexpected: [...new Set(unexpected.map(callText))],
     idle: Object.keys(exceptions).filter((text) => !grantedTexts.has(text) || usedTexts.has(text)),
   };

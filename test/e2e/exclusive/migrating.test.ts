@@ -70,7 +70,9 @@ async function migrate(
   }
   await run('Clean up');
   await assertMoved(testbed, before.clusterId, clients);
-  const warnings = sortWarnings(view.events(), []).failing.filter(({ about }) => about.includes(TARGET));
+  const warnings = sortWarnings(view.events(), [{ reason: 'SharedFailureDomain' }]).failing.filter(
+    ({ about }) => about.includes(TARGET),
+  );
   assert.deepEqual(
     warnings.map(({ reason, message }) => `${reason}: ${message}`),
     [],

@@ -80,7 +80,15 @@ export class SourceCluster {
     }
     const address = world.dns.published[ordinal] ?? world.kube.nextKey++;
     world.dns.published[ordinal] = address;
-    const onExit = (): void => schedule(world, RESTART_MS, 'source restarts', () => this.#start(position));
+    const onExit = (_code: number, why: string): void => {
+      const leader = world.etcd.procs.find(({ isLeader }) => isLeader)?.dir;
+      if (why.includes('entries conflict') && leader && world.kube.api.migration?.state === 'Aborting') {
+        // The status asks the user to start this member, which needs the data of the others for that.
+        const { log, commit, durableCommit, membership } = leader;
+        Object.assign(this.#dirs[position] ?? {}, { log: [...log], commit, durableCommit, membership });
+      }
+      schedule(world, RESTART_MS, 'source restarts', () => this.#start(position));
+    };
     const place = {
       ordinal,
       address,

@@ -41,13 +41,14 @@
   resources: [etcdclusters/finalizers]
   verbs: [update]
 
-# Server-side apply needs `create` in addition to `patch` if the object does not exist.
+# Server-side apply needs `create` in addition to `patch` if the object does not exist. With the same admission plugin, changing
+# the owners of an object needs `delete`, as in a migration.
 - apiGroups: ['']
   resources: [services, serviceaccounts]
-  verbs: [get, list, watch, create, patch]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
-  verbs: [get, list, watch, create, patch]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
@@ -62,7 +63,7 @@
 # get and update the formation record.
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [roles, rolebindings]
-  verbs: [get, list, watch, create, patch]
+  verbs: [get, list, watch, create, patch, delete]
 
 # The StatefulSet creates the Pods. The operator deletes outdated Pods, one at a time.
 - apiGroups: ['']

@@ -1,8 +1,9 @@
-# RBAC rules for managing certificates, granted per namespace. The operator never lists or watches Secrets.
+# RBAC rules for managing certificates, granted per namespace. The operator never lists, watches or deletes Secrets.
+# With OwnerReferencesPermissionEnforcement, changing the owners of an object needs `delete`.
 - apiGroups: ['']
   resources: [secrets]
-  verbs: [get, create, update]
+  verbs: [get, create, update, delete]
 # Requests certificates from cert-manager if `spec.security.tls.issuerRef` is set.
 - apiGroups: [cert-manager.io]
   resources: [certificates]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]

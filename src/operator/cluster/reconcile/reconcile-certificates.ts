@@ -207,6 +207,6 @@ export function certificateProblem(
 /** Returns how to grant the operator access, as a command if the names are known. */
 function bindingText(namespace: string, access: SecretsAccess | undefined): string {
   return access === undefined
-    ? 'bind the ServiceAccount of the operator to a Role in that namespace with the verbs get, create and update on secrets.'
+    ? 'bind the ServiceAccount of the operator to a Role in that namespace with the verbs get, create, update and delete on secrets.'
     : `run: kubectl --namespace ${namespace} create rolebinding ${access.clusterRole} --clusterrole=${access.clusterRole} --serviceaccount=${access.serviceAccount}`;
 }

@@ -102,6 +102,6 @@ describe('an operator without access to Secrets', () => {
 
   it('reports the required permissions if it does not know those names, for example outside of the cluster', () => {
     const { message } = certificateProblem(FORBIDDEN, 'shop', undefined);
-    assert.match(message, /namespace shop, .*RoleBinding.*get, create and update on secrets/);
+    assert.match(message, /namespace shop, .*RoleBinding.*get, create, update and delete on secrets/);
   });
 });
