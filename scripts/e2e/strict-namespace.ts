@@ -15,7 +15,8 @@ export function strictObjects(namespace: string): readonly object[] {
   });
   const helpers = { matchExpressions: [{ key: HELPER_LABEL, operator: 'Exists' }] };
   // A Pod is rejected unless each of its containers sets these resources.
-  const hard = { 'requests.cpu': '8', 'requests.memory': '32Gi', 'limits.memory': '64Gi', pods: '60' };
+  // Tests request thousands of CPUs to get a Pod that is admitted but cannot be scheduled.
+  const hard = { 'requests.cpu': '100k', 'requests.memory': '32Gi', 'limits.memory': '64Gi', pods: '60' };
 
   return [
     policy('default-deny', { podSelector: {} }),

@@ -5,6 +5,7 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { CLUSTER_RULES } from '../../src/api/validation/cluster-rules.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { assertInvariants } from './support/oracle.ts';
+import { resourcesWith } from './support/resources.ts';
 import { seconds } from './support/seconds.ts';
 import { applyCluster, manifestOf, type TestCluster } from './support/test-cluster.ts';
 import { startWriter } from './support/writer.ts';
@@ -155,7 +156,7 @@ e2eTest(
   'an unschedulable Pod is reported in the status, and the cluster starts after the requests are lowered',
   { minutes: 10 },
   async (testbed) => {
-    const resources = { requests: { cpu: '500' }, limits: { cpu: '500' } };
+    const resources = resourcesWith({ cpu: '500' });
     const cluster = await applyCluster(testbed, { spec: { size: 1, resources } });
     await untilMessage(cluster, /Unschedulable.*Insufficient cpu/);
     await cluster.edit({ resources: null });

@@ -4,6 +4,7 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import type { WarningPattern } from './support/expected-warning.ts';
 import { assertInvariants } from './support/oracle.ts';
+import { resourcesWith } from './support/resources.ts';
 import { seconds } from './support/seconds.ts';
 import { applyCluster, type SpecPatch, type TestCluster } from './support/test-cluster.ts';
 import { watchReplacements } from './support/watch-replacements.ts';
@@ -19,7 +20,7 @@ const CHANGES: readonly { readonly what: string; readonly spec: EtcdClusterSpec 
     spec: { podTemplate: { metadata: { annotations: { team: 'blue' } } } },
   },
   { what: 'an etcd option', spec: { etcd: { snapshotCount: 5_000 } } },
-  { what: 'a resource request', spec: { resources: { requests: { memory: '96Mi' } } } },
+  { what: 'a resource request', spec: { resources: resourcesWith({ memory: '96Mi' }) } },
 ];
 
 for (const { what, spec } of CHANGES) {

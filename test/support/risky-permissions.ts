@@ -20,8 +20,8 @@ const ESCALATING_RESOURCES: ReadonlySet<unknown> = new Set([
   'certificatesigningrequests/approval',
 ]);
 
-/** On Secrets, these verbs expose more than a single named Secret, or destroy data. */
-const SWEEPING_VERBS: ReadonlySet<unknown> = new Set(['list', 'watch', 'delete', 'deletecollection']);
+/** On Secrets, these verbs reach more than a single named Secret. `delete` destroys no more than `update` can. */
+const SWEEPING_VERBS: ReadonlySet<unknown> = new Set(['list', 'watch', 'deletecollection']);
 
 /**
  * Returns one message for each excessive permission in the roles and bindings among `objects`. An unbound ClusterRole

@@ -255,11 +255,7 @@ function isIssuedInto(secret: LiveObject<Secret>, { cluster }: ObjectNames): boo
   return isManagedForCluster(secret, cluster) || annotations[CERTIFICATE_NAME_ANNOTATION] === name;
 }
 
-/**
- * Builds an empty Secret for cert-manager to fill. The operator creates the Secret itself, because adding an owner
- * later requires permission to delete the object (admission plugin OwnerReferencesPermissionEnforcement, as in
- * OpenShift).
- */
+/** Builds an empty Secret for cert-manager to fill, so that the Secret has its owner from the start. */
 function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveObject): Secret {
   return {
     apiVersion: 'v1',

@@ -18,6 +18,7 @@ import { migrateWithTls } from '../support/bitnami-tls.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { NAME } from '../support/helm-release.ts';
 import { membershipOf } from '../support/migration-steps.ts';
+import { resourcesWith } from '../support/resources.ts';
 import type { Testbed } from '../support/testbed.ts';
 
 const OPTIONS = { minutes: 15, skip: WITHOUT_SOURCES };
@@ -62,7 +63,7 @@ async function stallSwitch(
   const podLabels = { switched: 'yes' };
   const term = { topologyKey: 'kubernetes.io/os', labelSelector: { matchLabels: podLabels } };
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
-  const obstacle = count === 0 ? { resources: { requests: { cpu: '10000' } } } : { affinity };
+  const obstacle = count === 0 ? { resources: resourcesWith({ cpu: '10000' }) } : { affinity };
   assert.match(await release.upgrade({ podLabels, ...obstacle }), /^exit 0/);
   const isPending = () => view.pod(`${NAME}-${2 - count}`)?.labels['switched'] !== undefined;
   await view.until('a new Pod cannot be scheduled', isPending, 180_000);

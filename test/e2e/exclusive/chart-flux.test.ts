@@ -5,11 +5,12 @@ import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from '.
 import { e2eTest } from '../support/e2e-test.ts';
 import { startFlux } from '../support/flux.ts';
 import { NAME, openRelease } from '../support/helm-release.ts';
+import { resourcesWith } from '../support/resources.ts';
 import { startWriter } from '../support/writer.ts';
 
 /** No node has this many CPUs, so a Pod with these resources stays Pending. */
-const UNSCHEDULABLE = { resources: { requests: { cpu: '1000' } } };
-const CORRECTED = { resources: { requests: { cpu: '50m' } } };
+const UNSCHEDULABLE = { resources: resourcesWith({ cpu: '1000' }) };
+const CORRECTED = { resources: resourcesWith({ cpu: '50m' }) };
 /** Enough for the hook to finish, so that the upgrade times out after it has changed the StatefulSet. */
 const UPGRADE_SECONDS = 45;
 

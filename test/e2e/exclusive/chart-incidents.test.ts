@@ -6,11 +6,12 @@ import { applySecret } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { currentRelease, EARLIER_RELEASE, earlierRelease } from '../support/earlier-release.ts';
 import { ATOMIC, backupValues, type HelmRelease, NAME, openRelease } from '../support/helm-release.ts';
+import { resourcesWith } from '../support/resources.ts';
 import { signalContainer } from '../support/signal-container.ts';
 import type { Testbed } from '../support/testbed.ts';
 import { startWriter } from '../support/writer.ts';
 
-const UNSCHEDULABLE = { resources: { requests: { cpu: '1000' } } };
+const UNSCHEDULABLE = { resources: resourcesWith({ cpu: '1000' }) };
 const TIMED_OUT = /deadline exceeded|timed out/;
 const PODS = [0, 1, 2].map((ordinal) => `${NAME}-${ordinal}`);
 

@@ -6,6 +6,7 @@ import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { applySecret, newCa } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { backupValues, loseVolume, NAME, openRelease } from '../support/helm-release.ts';
+import { resourcesWith } from '../support/resources.ts';
 import type { Testbed } from '../support/testbed.ts';
 import { startWriter } from '../support/writer.ts';
 
@@ -32,7 +33,7 @@ e2eTest('a parent chart scales, heals, upgrades and restores its etcd', { minute
   await writer.section('upgrade');
   await release.apply({
     version: '3.6.16',
-    resources: { limits: { memory: '600Mi' }, requests: { memory: '100Mi' } },
+    resources: resourcesWith({ memory: '100Mi' }, '600Mi'),
   });
   assert.equal((await release.etcdctl('endpoint', 'status', '--cluster')).match(/, 3\.6\.16,/g)?.length, 3);
   await release.assertRefused({ version: '3.5.35' }, /does not downgrade/);

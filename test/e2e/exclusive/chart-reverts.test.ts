@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { applySecret, membersLeaf, newCa } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { ATOMIC, backupValues, NAME, openRelease } from '../support/helm-release.ts';
+import { resourcesWith } from '../support/resources.ts';
 import { startWriter } from '../support/writer.ts';
 
 const ROLLED_BACK = /has been rolled back/;
@@ -32,7 +33,7 @@ e2eTest(
     assert.equal(view.pod(`${NAME}-0`)?.uid, uid, 'the serving Pod was not replaced');
 
     // The image check passes, but the new Pod never starts.
-    const stuck = { version: '3.7.3', auth: {}, resources: { requests: { cpu: '1000' } } };
+    const stuck = { version: '3.7.3', auth: {}, resources: resourcesWith({ cpu: '1000' }) };
     await release.assertRefused(stuck, ROLLED_BACK, ATOMIC, '--timeout=60s');
     await assertUsable();
 

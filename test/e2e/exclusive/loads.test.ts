@@ -9,6 +9,7 @@ import type { Load } from '../support/loader-program.ts';
 import { assertInvariants } from '../support/oracle.ts';
 import { PROGRAM_PORT, startProgram } from '../support/program-pod.ts';
 import { replacePods } from '../support/replace-pods.ts';
+import { resourcesWith } from '../support/resources.ts';
 import { seconds } from '../support/seconds.ts';
 import { openTerminal } from '../support/terminal.ts';
 import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
@@ -32,7 +33,7 @@ e2eTest(
   'F65: a defragmentation that exceeds the memory limit is not repeated',
   { minutes: 15 },
   async (testbed) => {
-    const resources = { limits: { memory: '512Mi' } };
+    const resources = resourcesWith({}, '512Mi');
     const etcd = { quotaBackendBytes: 600_000_000 };
     const cluster = await applyCluster(testbed, { spec: { size: 1, storage, resources, etcd } });
     const { view, namespace } = cluster.space;
@@ -56,7 +57,7 @@ e2eTest(
     );
     assert.equal(view.pod('demo-0')?.containers.find(({ name }) => name === 'etcd')?.restarts, 1);
 
-    await cluster.edit({ resources: { limits: { memory: '3Gi' } } });
+    await cluster.edit({ resources: resourcesWith({}, '3Gi') });
     await cluster.untilSettled({ size: 1 }, 5 * MINUTE_MS);
     await put(cluster, 'small', 'again');
   },

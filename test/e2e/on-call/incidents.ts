@@ -5,6 +5,7 @@ import type { Cause } from '../../../src/resources/diagnosis/look-up-problem-adv
 import { applyBackup, KEY, put } from '../support/backup-steps.ts';
 import { CERTIFICATES_BINDING } from '../support/certificates-binding.ts';
 import { replacePods } from '../support/replace-pods.ts';
+import { resourcesWith } from '../support/resources.ts';
 import { applyS3Credentials, startS3Store } from '../support/s3-store.ts';
 import { TLS } from '../support/security-mode.ts';
 import type { DesiredState } from '../support/settled.ts';
@@ -108,7 +109,7 @@ export const INCIDENTS: readonly Incident[] = [
     spec: ONE,
     begin: async (cluster) => {
       await fill(cluster);
-      await cluster.edit({ resources: { requests: { memory: '8Mi' }, limits: { memory: '8Mi' } } });
+      await cluster.edit({ resources: resourcesWith({ memory: '8Mi' }, '8Mi') });
     },
     alert: 'EtcdClusterDown',
     diagnosis: 'OutOfMemory',
@@ -151,7 +152,7 @@ export const INCIDENTS: readonly Incident[] = [
   },
   {
     what: 'the cluster requests more CPU than any node has',
-    spec: { size: 1, resources: { requests: { cpu: '500' } } },
+    spec: { size: 1, resources: resourcesWith({ cpu: '500' }) },
     neverStarts: true,
     alert: 'EtcdClusterDown',
     diagnosis: 'CpuOrMemoryInsufficient',
