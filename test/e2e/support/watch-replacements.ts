@@ -1,3 +1,4 @@
+import { valueAt } from '../../../src/api/validation/value-at-field-path.ts';
 import { podView } from './pod-view.ts';
 import type { TestCluster } from './test-cluster.ts';
 
@@ -16,11 +17,22 @@ export function watchReplacements({ space, name }: TestCluster): {
   readonly stop: () => readonly Replacement[];
 } {
   const replaced = new Map<string, Replacement>();
+  // With a stale cache, the StatefulSet controller deletes a terminated Pod twice, and so hits its successor at once.
+  const unstarted = new Set<string>();
   const stop = space.view.onSeen(({ kind, change, object }) => {
-    if (kind !== 'Pod' || change === 'added') {
+    if (kind !== 'Pod') {
       return;
     }
     const pod = podView(object);
+    if (change === 'added') {
+      unstarted.add(pod.uid);
+    } else if (valueAt(object, 'status.phase') === 'Running') {
+      unstarted.delete(pod.uid);
+    }
+    if (unstarted.has(pod.uid)) {
+      return;
+    }
+
     const isOurs = pod.labels['etcd.etcd.io/cluster'] === name;
     if (isOurs && (pod.deleting || change === 'removed') && !replaced.has(pod.uid)) {
       const others = space.view
