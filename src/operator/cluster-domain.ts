@@ -40,6 +40,11 @@ export async function findClusterDomain(
   if (own === undefined || own === name) {
     return { name };
   }
+
+  const [unconfirmed, confirmed] =
+    flag === AUTO
+      ? [{ name: own }, { name: own }]
+      : [{ name }, { name: own, advice: wrongFlagMessage(flag, own) }];
   let failure = '';
   let answersForOwn = 0;
   for (let tries = 0; tries < TRIES_MAX && !signal.aborted; tries++) {
@@ -48,10 +53,10 @@ export async function findClusterDomain(
     // The cluster's DNS forwards a domain that it does not serve, and the next server may never answer.
     answersForOwn = inPodDomain.kind === 'found' && configured.kind === 'unknown' ? answersForOwn + 1 : 0;
     if (answersForOwn >= TRIES_MAX / 2) {
-      return { name: flag === AUTO ? own : name };
+      return unconfirmed;
     }
     if (resolvesOnlyInPodDomain(configured, inPodDomain)) {
-      return flag === AUTO ? { name: own } : { name: own, advice: wrongFlagMessage(flag, own) };
+      return confirmed;
     }
     if (configured.kind === 'found' && inPodDomain.kind !== 'unknown') {
       return { name };
