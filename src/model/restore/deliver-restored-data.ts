@@ -16,7 +16,8 @@ export function awaitDelivery(running: Running, { url, listSha256 }: ServingJob)
   const { from, delivery } = active;
   const recipient = recipientOf(running);
   if (from === undefined || recipient?.received === undefined) {
-    return undefined;
+    // A recipient that restarts still has the old data, and will serve it again.
+    return delivery && wait('Delivering', `Waiting for ${delivery.to} to run. ${KEEPS_DATA}`);
   }
 
   const { name: to, received } = recipient;

@@ -66,7 +66,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'a restore that fails after the cutover is not rolled back',
     edit: ['model/restore/abort.ts', 'cutover === undefined', 'true'],
     breaks: 'everyRestoreEnds',
-    focus: { ...RUNNING, actions: ['cancel'] },
+    focus: { ...RUNNING, actions: ['blockDownload', 'cancel'] },
   },
   {
     name: 'the revision is raised relative to the backup',
@@ -103,9 +103,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     focus: { ...RUNNING, actions: ['replace'] },
   },
   {
-    name: 'disk space is checked after the members have stopped',
-    edit: ['model/restore/preflight-checks.ts', 'spareBytes < bytes', 'false'],
-    breaks: 'checksComeFirst',
+    name: 'the members stop before the seed has the data',
+    edit: ['model/restore/deliver-restored-data.ts', 'from === undefined', 'true'],
+    breaks: 'dataArrivesFirst',
     focus: { ...RUNNING, actions: ['replace'] },
   },
   {

@@ -33,6 +33,10 @@ describe('the simulated operator and agents', { concurrency: 2 }, () => {
     assert.deepEqual(violationsIn(await runBatch({ firstSeed: 1107, runs: 1 })), []);
   });
 
+  it('wait for the download of a member that restarts', async () => {
+    assert.deepEqual(violationsIn(await runBatch({ firstSeed: 1077, runs: 1 })), []);
+  });
+
   it('repeat a run exactly', async () => {
     const batch = { firstSeed: 7, runs: 1 };
     assert.deepEqual(await runBatch(batch), await runBatch(batch));
