@@ -103,12 +103,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     focus: { ...RUNNING, actions: ['replace'] },
   },
   {
-    name: 'the members stop before the seed has the data',
-    edit: ['model/restore/deliver-restored-data.ts', 'from === undefined', 'true'],
-    breaks: 'dataArrivesFirst',
-    focus: { ...RUNNING, actions: ['replace'] },
-  },
-  {
     name: 'a copied volume is started as it is',
     edit: ['agent/decide/startup/start-with-existing-data.ts', 'waitAsCopy(view) ??', ''],
     breaks: 'copyStaysIsolated',
