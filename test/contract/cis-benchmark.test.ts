@@ -96,7 +96,7 @@ describe('CIS in a Pod', () => {
     assert.deepEqual(etcd?.command, ['etcd', `--config-file=${GATE_PATH}`]);
     assert.deepEqual(
       etcd?.env?.map(({ name }) => name),
-      ['QUORATE_MEMORY_MIB', 'GOMEMLIMIT', 'GOTRACEBACK'],
+      ['QUORATE_MEMORY_MIB', 'GOMEMLIMIT', 'GOTRACEBACK', 'NO_PROXY'],
     );
   });
 
