@@ -61,6 +61,14 @@ function decideListed(
         `Another etcd responds as member ${listed.id} at this Pod's peer URL, although etcd is not running in this Pod. The member is not removed. Check what the Pod's DNS name resolves to.`,
       );
     }
+    if (listed.id === quorum.leader.id) {
+      // Restored data lists the first Pod's URL, whichever Pod starts on it.
+      return wait(
+        'joining',
+        'JoinTurn',
+        `Leader ${listed.id} runs in another Pod, but is listed with this Pod's peer URL. Waiting for it to correct the URL.`,
+      );
+    }
     const starting = waitForFirstStarts(view, quorum);
     if (starting !== undefined) {
       return starting;

@@ -220,6 +220,13 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
     expected: 'remove-lost-identity LostIdentity',
   },
   {
+    behaviour: "does not remove a leader that runs in another Pod, but was restored with this Pod's URL",
+    view: aMemberView({
+      voters: aQuorum([aMember(0, { peerUrls: aMember(1).peerUrls, contact: { kind: 'refuses' } })]),
+    }),
+    expected: 'wait JoinTurn',
+  },
+  {
     behaviour: 'does not remove a member that responds at its own URL',
     view: aMemberView({ voters: aQuorum([aMember(0), aMember(1)]) }),
     expected: 'wait PeerMisdirected',
