@@ -1,6 +1,8 @@
 /** The values of the Bitnami chart that change what the Jobs and the agents do. */
 
 import assert from 'node:assert/strict';
+import { STRICT_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
+import { bareContainer, barePod } from '../support/bare-pod.ts';
 import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from '../support/chart-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
@@ -29,19 +31,39 @@ async function checkPlugin(testbed: Testbed): Promise<void> {
   assert.match(plan, new RegExp(`:${PORTS.client}`));
 }
 
+/** With an injected sidecar, the log of a Job is deleted, so the second Job runs without the webhook. */
+async function checkDefragmentation({ space: { kubectl, namespace } }: Testbed): Promise<void> {
+  for (const [job, label] of Object.entries({
+    injected: `${STRICT_LABEL}-`,
+    logged: `${STRICT_LABEL}=true`,
+  })) {
+    await kubectl.must(['create', 'job', job, `--from=cronjob/${NAME}-defrag`]);
+    await kubectl.must(['wait', `job/${job}`, '--for=condition=Complete', '--timeout=50s']);
+    await kubectl.must(['label', 'namespace', namespace, label]);
+  }
+  assert.match(await kubectl.must(['logs', 'job/logged']), /nothing more to defragment/);
+}
+
 /** Stores a snapshot as the CronJob of the Bitnami chart does. */
 async function saveOldSnapshot(testbed: Testbed, flags: readonly string[]): Promise<void> {
   const { kubectl } = testbed.space;
-  const member = JSON.parse(await kubectl.must(['get', 'pod', `${NAME}-0`, '-o=json'])).spec;
-  const { name, image, imagePullPolicy, securityContext } = member.containers[0];
+  const image = await kubectl.must([
+    'get',
+    'pod',
+    `${NAME}-0`,
+    '-o=jsonpath={.spec.containers[?(@.name=="etcd")].image}',
+  ]);
   const command = ['etcdctl', ...flags, 'snapshot', 'save', `/snapshots/${OLD_SNAPSHOT}`];
   const volumeMounts = [{ name: CLAIM, mountPath: '/snapshots' }];
-  await create(testbed, 'Pod', 'snapshotter', {
+  const pod = barePod('snapshotter', {
     restartPolicy: 'OnFailure',
-    securityContext: member.securityContext,
-    containers: [{ name, image, imagePullPolicy, securityContext, command, volumeMounts }],
+    securityContext: JSON.parse(
+      await kubectl.must(['get', 'pod', `${NAME}-0`, '-o=jsonpath={.spec.securityContext}']),
+    ),
+    containers: [{ ...bareContainer('etcdctl', image, command), volumeMounts }],
     volumes: [{ name: CLAIM, persistentVolumeClaim: { claimName: CLAIM } }],
   });
+  await kubectl.must(['create', '-f', '-'], { input: JSON.stringify(pod) });
   await kubectl.must([
     'wait',
     'pod/snapshotter',
@@ -78,9 +100,7 @@ e2eTest(
     await release.backUp('first');
     await etcdctl('put', 'other', 'key');
     await release.backUp('second');
-    await kubectl.must(['create', 'job', 'defrag', `--from=cronjob/${NAME}-defrag`]);
-    await kubectl.must(['wait', 'job/defrag', '--for=condition=Complete', '--timeout=50s']);
-    assert.match(await kubectl.must(['logs', 'job/defrag']), /nothing more to defragment/);
+    await checkDefragmentation(testbed);
     await release.assertRefused({ containerPorts: { ...PORTS, peer: 2380 } }, /peer port cannot change/);
 
     await etcdctl('put', 'state', 'later');
