@@ -76,7 +76,6 @@ e2eTest(
   'a release with other ports is defragmented, backed up and restored',
   { minutes: 10 },
   async (testbed) => {
-    const { kubectl } = testbed.space;
     const release = await openRelease(testbed);
     const resources = { requests: { storage: '1Gi' } };
     await create(testbed, 'PersistentVolumeClaim', CLAIM, { accessModes: ['ReadWriteOnce'], resources });
