@@ -40,11 +40,10 @@ async function fillDatabase({ space: { kubectl } }: Testbed, release: HelmReleas
   const put = ['exec', '-i', `${NAME}-0`, '-c', 'etcd', '--', 'etcdctl', '--user=app:secret', 'put', 'large'];
   // The agents may disarm the first alarms, after they have defragmented.
   let rejections = 0;
-  while (rejections < 10) {
+  while (rejections < 10 || !(await release.etcdctl('alarm', 'list')).includes('NOSPACE')) {
     const { stderr } = await kubectl.run(put, { input: 'x'.repeat(1_400_000) });
     rejections = stderr.includes('database space exceeded') ? rejections + 1 : 0;
   }
-  assert.match(await release.etcdctl('alarm', 'list'), /NOSPACE/);
 }
 
 e2eTest('a release goes through six incidents without losing a write', { minutes: 20 }, async (testbed) => {
