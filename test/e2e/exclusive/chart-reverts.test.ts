@@ -107,7 +107,7 @@ e2eTest('a minor upgrade is rolled back while it is still progressing', { minute
   await view.until('the second Pod is being replaced', () => view.pod(`${NAME}-1`)?.uid !== second);
   await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
   await release.untilReady(3);
-  assert.equal((await release.etcdctl('endpoint', 'status', '--cluster')).match(/, 3\.5\.35,/g)?.length, 3);
+  assert.deepEqual(await release.versions(), ['3.5.35']);
   assert.equal(view.pod(`${NAME}-0`)?.uid, first);
   await writer.finish();
 });

@@ -129,6 +129,21 @@ function clusterStepsOf({ space: { kubectl, view }, signal }: Testbed) {
       const password = await secret(`${NAME}-connection`, 'password');
       return kubectl.must([...etcdctl, ...(password ? [`--user=root:${password}`] : []), ...args]);
     },
+    /** Asks each member from its own Pod, because DNS caches may still have the addresses of replaced Pods. */
+    versions: async () => {
+      const status = [
+        'etcdctl',
+        `--user=root:${await secret(`${NAME}-connection`, 'password')}`,
+        'endpoint',
+        'status',
+      ];
+      const lines = await Promise.all(
+        ordinalsOf(3).map((ordinal) =>
+          kubectl.must(['exec', `${NAME}-${ordinal}`, '-c', 'etcd', '--', ...status]),
+        ),
+      );
+      return [...new Set(lines.map((line) => line.split(', ')[2]))];
+    },
     backUp: async (job: string) => {
       await kubectl.must(['create', 'job', job, `--from=cronjob/${NAME}-backup`]);
       await kubectl.must(['wait', `job/${job}`, '--for=condition=Complete', '--timeout=50s']);
