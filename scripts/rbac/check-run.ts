@@ -196,7 +196,7 @@ function agentPermissions(): readonly Permission[] {
 }
 
 /** The Roles of the etcd chart's Jobs are not compared with their calls. A denied call still fails the run. */
-const CHART_JOB_ACCOUNT = /-etcd-(prepare|setup|backup)$/;
+const CHART_JOB_ACCOUNT = /-etcd-(prepare|setup|backup|defrag)$/;
 
 /** The values of a release decide which Secrets its agents may use, and a rollback revokes that while the agents run. */
 function isPasswordSyncCall({ account, resource }: AuditedCall): boolean {

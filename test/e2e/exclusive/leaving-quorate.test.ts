@@ -1,6 +1,7 @@
 /** The ways out: a source that is refused, a migration that is deleted, and a cluster that moves away from quorate. */
 
 import assert from 'node:assert/strict';
+import { HELPER_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { BITNAMI, foreignPodSpec, PLAIN_SET, startForeignEtcd } from '../support/foreign-etcd.ts';
 import { openPage, runCommands } from '../support/manual-page.ts';
@@ -57,7 +58,8 @@ e2eTest('a cluster migrates away from quorate as the manual says', { minutes: 10
   await runCommands(testbed, `kubectl etcd shell ${TARGET} -- put greeting hello`);
   const { run, unrun } = openPage(testbed, 'how-to/migrate-away.md');
   await run('Pause the operator');
-  const service = { clusterIP: 'None', publishNotReadyAddresses: true, selector: { app: 'etcd' } };
+  const service = { clusterIP: 'None', publishNotReadyAddresses: true, selector: { [HELPER_LABEL]: 'etcd' } };
+  await kubectl.must(['create', '-f', '-'], { input: JSON.stringify(peerPolicy(service.selector)) });
   await kubectl.must(['create', '-f', '-'], {
     input: JSON.stringify({
       apiVersion: 'v1',
@@ -115,3 +117,18 @@ e2eTest('a cluster migrates away from quorate as the manual says', { minutes: 10
   );
   assert.match(await etcdctl('get', 'greeting'), /hello/);
 });
+
+function peerPolicy(matchLabels: object): object {
+  const [peers, ports] = [[{ podSelector: { matchLabels } }], [{ port: 2380 }]];
+  const spec = {
+    podSelector: { matchLabels: { 'etcd.etcd.io/cluster': TARGET } },
+    ingress: [{ from: peers, ports }],
+    egress: [{ to: peers, ports: [...ports, { port: 2379 }] }],
+  };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'successors' },
+    spec,
+  };
+}

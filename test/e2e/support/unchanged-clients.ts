@@ -112,7 +112,8 @@ function commandsOf(lease: string, revision: string, hasBash = false) {
       }
     : {
         shell: ['etcdctl', 'watch', '--interactive'],
-        lease: ['etcdctl', 'lease', 'keep-alive', lease],
+        // This timeout also limits the first renewal, which waits until the NetworkPolicies admit the new Pod.
+        lease: ['etcdctl', '--dial-timeout=20s', 'lease', 'keep-alive', lease],
         watch: ['etcdctl', 'watch', '--prefix', '/w/', `--rev=${revision}`],
       };
 }

@@ -120,7 +120,7 @@ function mustLeaveSource({ migration, isNamespaceDeleting, intent, nowMs, called
 }
 
 /**
- * Returns the verdict when etcd does not respond. A member that stays has nothing to wait for. A Pod that a scale-down
+ * Returns the verdict when etcd does not respond. A member that stays waits only briefly. A Pod that a scale-down
  * removes terminates in any case, so the hook waits as long as etcd may still respond.
  */
 function decideWithoutEtcd(
@@ -137,7 +137,9 @@ function decideWithoutEtcd(
   const cause: LeaveCause = isRunning
     ? { reason: 'EtcdUnresponsive', message: 'etcd is running, but does not respond.' }
     : { reason: 'EtcdNotRunning', message: 'etcd is not running, so this member cannot leave the cluster.' };
-  return !isStaying && (isRunning || mayYetRun(view, etcd))
+  // One failed request must not keep a leader from transferring its leadership.
+  const mayLead = etcd.kind === 'unresponsive' && view.nowMs - view.calledAtMs < LEAVE_UNSEEN_MAX_MS;
+  return (isStaying ? mayLead : isRunning || mayYetRun(view, etcd))
     ? retryLeave(cause.reason, cause.message)
     : { kind: 'stay', ...cause };
 }

@@ -197,7 +197,7 @@ const TABLE: Readonly<Record<EtcdState, ByIntent>> = {
   'at the gate': ABOUT_TO_RUN,
   starting: ABOUT_TO_RUN,
   'starting and alive': SLOW,
-  unresponsive: SLOW,
+  unresponsive: unanswered(always('look-again EtcdUnresponsive'), retryBriefly('EtcdUnresponsive')),
   running: {
     intents: {
       unknown: always('look-again IntentUnknown'),
