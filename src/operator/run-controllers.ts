@@ -4,57 +4,33 @@
  */
 
 import type { ReflectorNotification } from '../adapters/controller-runtime/cache/list-watch.ts';
-import {
-  createEventRecorder,
-  type EventRecorder,
-} from '../adapters/controller-runtime/events/event-recorder.ts';
+import { createEventRecorder } from '../adapters/controller-runtime/events/event-recorder.ts';
 import {
   createWorkQueue,
   type QueueNotification,
   type WorkQueue,
   type WorkQueueOptions,
 } from '../adapters/controller-runtime/queue/work-queue.ts';
-import type {
-  ObjectDryRunner,
-  ObjectReader,
-  ObjectWriter,
-  RecordClient,
-} from '../adapters/kube/object-client-interface.ts';
+import type { ObjectDryRunner } from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { ResourceSettings } from '../resources/operator-wide-settings.ts';
-import type { Clock } from '../runtime/clock.ts';
-import type { HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { AuthReconciler, type OpenAuthClient } from './auth/auth-reconciler.ts';
 import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
 import { createBackupController } from './backup/controller.ts';
-import { ClusterUidTracker, type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
-import { AgentStatusPoller } from './cluster/observe/agent-status-poller.ts';
+import { reconcileCluster } from './cluster/controller.ts';
 import { BackupScheduleCache } from './cluster/observe/backup-schedule-cache.ts';
-import { createObjectCaches, type ObjectCaches } from './cluster/observe/kubernetes-object-caches.ts';
+import { createObjectCaches } from './cluster/observe/kubernetes-object-caches.ts';
 import { observeCluster } from './cluster/observe/observe-cluster.ts';
-import { Warnings } from './cluster/observe/read-warning-events.ts';
-import { UncachedWrites } from './cluster/observe/track-uncached-writes.ts';
+import { type ClusterStateDeps, ClusterStates } from './cluster/reconcile/cluster-state.ts';
 import type { SecretsAccess } from './cluster/reconcile/reconcile-certificates.ts';
 import { UpgradeTurns } from './cluster/reconcile/upgrade-turns.ts';
 import { reconcilePriorityOf } from './cluster/reconcile-priority.ts';
-import { ConnectionReconciler } from './connection/connection-reconciler.ts';
-import { AppliedObjects } from './objects/applied-objects.ts';
 import { CronSpread } from './objects/cron-spread.ts';
-import { LastingErrors } from './objects/lasting-errors.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
-import type { Issuer } from './tls/certificate-reconcile-types.ts';
-import { CertificateReconciler } from './tls/certificate-reconciler.ts';
-import { OperatorClientCertificates } from './tls/operator-client-certificates.ts';
 
-export type OperateDeps = {
-  readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
-  /** The client for requests to agents. */
-  readonly http: HttpClient;
-  /** Creates the clients for agents that use TLS. Only the simulator replaces it. */
-  readonly openSecureHttp?: () => HttpClient;
-  readonly agentPort: number;
+export type OperateDeps = Omit<ClusterStateDeps, 'events' | 'upgrades' | 'onChange'> & {
+  readonly api: ObjectDryRunner;
   readonly settings: ResourceSettings;
   /** A message about a misconfiguration that the administrator must fix. It is shown in the status of every cluster. */
   readonly advice?: string | undefined;
@@ -66,15 +42,9 @@ export type OperateDeps = {
   readonly concurrentUpgrades: number;
   readonly instance: string;
   readonly metrics: OperatorMetrics;
-  readonly clock: Clock;
-  readonly random: () => number;
   readonly logger: Logger;
   /** Called once the caches are synced, just before reconciling starts. */
   readonly onReady: (queue: WorkQueue) => void;
-  readonly agentTlsPort: number;
-  readonly issuer: Issuer;
-  /** Connects to a cluster's etcd. */
-  readonly openAuthClient: OpenAuthClient;
 };
 
 const COMPONENT = 'quorate-operator';
@@ -90,7 +60,7 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
   });
   const onChange = (cluster: string): void => {
     const line = views.cluster(cluster)?.spec.maintenance?.defrag?.schedule;
-    reconcile.defragSpread.set(cluster, line === undefined ? undefined : { line, timeZone: undefined });
+    defragSpread.set(cluster, line === undefined ? undefined : { line, timeZone: undefined });
     queue.add(cluster);
     restores.enqueue(cluster);
     backups.enqueue(cluster);
@@ -101,11 +71,15 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
 
   const source = { component: COMPONENT, instance: deps.instance };
   const events = createEventRecorder({ events: api, source, clock, random });
-  const reconcile = reconcileDepsOf(deps, { views, events, onChange }, signal);
+  const upgrades = new UpgradeTurns(deps.concurrentUpgrades, onChange);
+  const defragSpread = new CronSpread(onChange);
+  const schedules = new BackupScheduleCache(onChange);
+  const states = new ClusterStates({ ...deps, events, upgrades, onChange }, signal);
+  const clients = { reader: api, writer: api, records: api };
+  const reconcile = { ...deps, ...clients, views, events, upgrades, defragSpread, schedules, states };
 
   const common = {
-    reader: api,
-    writer: api,
+    ...clients,
     namespaces,
     clock,
     random,
@@ -115,27 +89,26 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
   };
   const restores = createRestoreController({
     ...common,
-    records: api,
     observe,
-    signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
+    signalAgent: async (cluster, podUid, scope) => states.get(cluster)?.agents.signal(podUid, scope),
   });
   const backups = createBackupController({
     ...common,
     clusterOf: (key) => clusterToBackUp(observe(key), deps.settings),
     events,
     childOf: views.child,
-    schedules: reconcile.schedules,
+    schedules,
     logger: deps.logger,
   });
 
   deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));
-  deps.metrics.followUpgrades(() => (signal.aborted ? undefined : reconcile.upgrades.counts()));
+  deps.metrics.followUpgrades(() => (signal.aborted ? undefined : upgrades.counts()));
 
   // Until the caches are synced, an object that is missing from them may still exist.
   const runOnceSynced = async (): Promise<void> => {
     await views.whenSynced(signal);
     if (!signal.aborted) {
-      reconcile.upgrades.restore(views.upgrading());
+      upgrades.restore(views.upgrading());
       deps.onReady(queue);
       await Promise.all([queue.run(signal), backups.run(signal), restores.run(signal)]);
     }
@@ -152,66 +125,6 @@ function createClusterQueue(
     logQueue(logger, notification);
   };
   return createWorkQueue({ ...options, workers, clock, random, onNotification });
-}
-
-type Watchers = {
-  readonly views: ObjectCaches;
-  readonly events: EventRecorder;
-  readonly onChange: (cluster: string) => void;
-};
-
-function reconcileDepsOf(
-  deps: OperateDeps,
-  { views, events, onChange }: Watchers,
-  signal: AbortSignal,
-): ReconcileDeps & { readonly schedules: BackupScheduleCache; readonly defragSpread: CronSpread } {
-  const { api, http, clock, random, logger, settings, issuer, metrics, agentPort, agentTlsPort } = deps;
-  const { clusterDomain } = settings;
-  const nowMs = (): number => Date.parse(clock.timestamp());
-  const secrets = api;
-
-  const identities = new OperatorClientCertificates({
-    secrets,
-    issuer,
-    nowMs,
-    openHttp: deps.openSecureHttp,
-  });
-  const reconciler = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
-  const certificates = {
-    reconciler,
-    identities,
-    clusterDomain,
-    secretsAccess: deps.secretsAccess,
-  };
-  const secureHttp = (cluster: string): HttpClient | undefined => identities.httpOf(cluster);
-  const uncachedWrites = new UncachedWrites();
-
-  return {
-    views,
-    advice: deps.advice,
-    agents: new AgentStatusPoller(
-      { http, secureHttp, agentPort, agentTlsPort, clock, random, onChange },
-      signal,
-    ),
-    clock,
-    logger,
-    settings,
-    reader: api,
-    writer: api,
-    records: api,
-    applied: new AppliedObjects({ reader: api, writer: api, events }),
-    errors: new LastingErrors(clock),
-    uncachedWrites,
-    upgrades: new UpgradeTurns(deps.concurrentUpgrades, onChange),
-    defragSpread: new CronSpread(onChange),
-    clusterUids: new ClusterUidTracker(),
-    certificates,
-    auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), certificates },
-    connections: new ConnectionReconciler({ secrets, nowMs }),
-    warnings: new Warnings(api, clock),
-    schedules: new BackupScheduleCache(onChange),
-    report: { writer: api, events, metrics, uncachedWrites, clusterDomain },
-  };
 }
 
 function logQueue(logger: Logger, notification: QueueNotification): void {

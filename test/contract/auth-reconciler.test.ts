@@ -40,7 +40,6 @@ for (const version of TRIED_ETCD_VERSIONS) {
       let nowMs = Date.now();
       const reconciler = new AuthReconciler({ secrets: records, open: openAuthClient, nowMs: () => nowMs });
       const declared: AuthReconcileRequest = {
-        key: 'shop/demo',
         namespace: 'shop',
         names: objectNamesOf('demo'),
         clusterId: status.value.clusterId,

@@ -119,10 +119,10 @@ async function recordRequests(situation: Situation, asked: RecordedRequest[]): P
   const api = createHttpObjectClient({ transport: answeringAs(situation, asked), fieldManager: 'quorate' });
   const clock = aManualClock(NOW_MS);
   const { world } = situation;
-  const deps = {
-    views: viewsOf(world === undefined ? [] : [world]),
+  const state = {
+    uid: world?.cluster.metadata.uid ?? '',
     agents: {
-      reportOf: (_cluster: string, uid: string) => {
+      reportOf: (uid: string) => {
         const ordinal = Number(uid.at(-1));
         const status = {
           ...anAgentStatus({ ordinal }),
@@ -133,11 +133,11 @@ async function recordRequests(situation: Situation, asked: RecordedRequest[]): P
         return { kind: 'heard', status, reportedAtMs: NOW_MS, reachable: true } as const;
       },
     },
-    clock,
     applied: { isAheadOf: () => false },
     uncachedWrites: new UncachedWrites(),
     warnings: { of: () => undefined },
   };
+  const deps = { views: viewsOf(world === undefined ? [] : [world]), states: { get: () => state }, clock };
   const backupRequest = {
     namespace: NAMESPACE,
     cluster: 'demo',

@@ -7,25 +7,14 @@ import {
 } from '../../src/adapters/controller-runtime/events/event-recorder.ts';
 import { createHttpObjectClient } from '../../src/adapters/kube/http-object-client.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
-import { AuthReconciler } from '../../src/operator/auth/auth-reconciler.ts';
-import {
-  ClusterUidTracker,
-  type ReconcileDeps,
-  reconcileCluster,
-} from '../../src/operator/cluster/controller.ts';
-import { AgentStatusPoller } from '../../src/operator/cluster/observe/agent-status-poller.ts';
+import { type ClusterControllerDeps, reconcileCluster } from '../../src/operator/cluster/controller.ts';
 import { createObjectCaches } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
-import { Warnings } from '../../src/operator/cluster/observe/read-warning-events.ts';
 import { UncachedWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { ClusterStates } from '../../src/operator/cluster/reconcile/cluster-state.ts';
 import { UpgradeTurns } from '../../src/operator/cluster/reconcile/upgrade-turns.ts';
-import { ConnectionReconciler } from '../../src/operator/connection/connection-reconciler.ts';
-import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
 import { CronSpread } from '../../src/operator/objects/cron-spread.ts';
-import { LastingErrors } from '../../src/operator/objects/lasting-errors.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Issuer } from '../../src/operator/tls/certificate-reconcile-types.ts';
-import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
-import { OperatorClientCertificates } from '../../src/operator/tls/operator-client-certificates.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete-annotation.ts';
@@ -106,7 +95,7 @@ export async function requestsOf(
     await reconcileCluster(deps, key, stop.signal);
     await events.run(AbortSignal.abort());
     // The operator may forget its own writes at any time, and then records the same Events again.
-    deps.uncachedWrites.forget(key);
+    Object.assign(deps.states.get(key) ?? {}, { uncachedWrites: new UncachedWrites() });
     clock.advance(RECONCILE_MS);
   }
   stop.abort();
@@ -143,47 +132,41 @@ function depsOf(
   events: EventRecorder,
   clock: ReturnType<typeof aManualClock>,
   signal: AbortSignal,
-): ReconcileDeps {
+): ClusterControllerDeps {
   const settings = someSettings({ clusterDomain: CLUSTER_DOMAIN });
-  const uncachedWrites = new UncachedWrites();
   const http = agentsOf(world);
-  const nowMs = clock.nowMs;
-  const certificates = {
-    reconciler: new CertificateReconciler({ secrets: api, writer: api, issuer, nowMs, random: () => 0.5 }),
-    identities: new OperatorClientCertificates({ secrets: api, issuer, nowMs }),
-    clusterDomain: CLUSTER_DOMAIN,
-    secretsAccess: undefined,
-  };
+  const upgrades = new UpgradeTurns(1, () => {});
+  const states = new ClusterStates(
+    {
+      api,
+      http,
+      openSecureHttp: () => http,
+      agentPort: PORTS.agent,
+      agentTlsPort: PORTS.agentTls,
+      issuer,
+      openAuthClient: refuseConnection,
+      clock,
+      random: () => 0.5,
+      events,
+      upgrades,
+      metrics,
+      onChange: () => {},
+    },
+    signal,
+  );
   return {
     views: viewsOf([{ ...other, name: world.name, namespace: `${world.namespace}-other` }, world]),
-    agents: new AgentStatusPoller(
-      {
-        http,
-        secureHttp: () => http,
-        agentPort: PORTS.agent,
-        agentTlsPort: PORTS.agentTls,
-        clock,
-        random: () => 0.5,
-        onChange: () => {},
-      },
-      signal,
-    ),
+    states,
     clock,
     logger: captureLog().logger,
     settings,
     reader: api,
     writer: api,
     records: api,
-    applied: new AppliedObjects({ reader: api, writer: api }),
-    errors: new LastingErrors(clock),
-    uncachedWrites,
-    upgrades: new UpgradeTurns(1, () => {}),
+    upgrades,
     defragSpread: new CronSpread(() => {}),
-    clusterUids: new ClusterUidTracker(),
-    connections: new ConnectionReconciler({ secrets: api, nowMs }),
-    warnings: new Warnings(api, clock),
-    certificates,
-    auth: { reconciler: new AuthReconciler({ secrets: api, open: refuseConnection, nowMs }), certificates },
-    report: { writer: api, events, metrics, uncachedWrites, clusterDomain: CLUSTER_DOMAIN },
+    secretsAccess: undefined,
+    events,
+    metrics,
   };
 }

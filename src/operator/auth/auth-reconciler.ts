@@ -1,4 +1,4 @@
-/** Reconciles etcd's authentication, users and roles with the spec of each cluster. */
+/** Reconciles etcd's authentication, users and roles with the spec of a cluster. */
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { AuthCache } from '../../cluster/auth/auth-cache.ts';
@@ -32,8 +32,6 @@ type AuthReconcilerDeps = {
 
 export type AuthReconcileRequest = Omit<PasswordRequest, 'auth'> &
   Pick<AuthSyncOptions, 'auth' | 'mayEnable'> & {
-    /** `namespace/name`. */
-    readonly key: string;
     readonly clusterId: string;
     /** Healthy voters, the leader first. */
     readonly members: readonly AuthMember[];
@@ -68,7 +66,7 @@ const FAILURE_GRACE_MS = 30_000;
 
 const NO_PASSWORDS: Passwords = { byUser: new Map(), problems: [] };
 
-type ClusterState = {
+type AuthState = {
   readonly cache: AuthCache;
   /** The last result, which is reused for the same request until `againAtMs`. */
   lastResult:
@@ -79,7 +77,7 @@ type ClusterState = {
 
 export class AuthReconciler {
   readonly #deps: AuthReconcilerDeps;
-  readonly #states = new Map<string, ClusterState>();
+  #state: AuthState | undefined;
 
   constructor(deps: AuthReconcilerDeps) {
     this.#deps = deps;
@@ -107,19 +105,11 @@ export class AuthReconciler {
     return { outcome, changes, againAtMs };
   }
 
-  /** Drops the cached state of a deleted cluster. */
-  forget(key: string): void {
-    this.#states.delete(key);
-  }
-
-  #stateOf({ key, clusterId }: AuthReconcileRequest): ClusterState {
-    const known = this.#states.get(key);
-    if (known?.cache.clusterId === clusterId) {
-      return known;
+  #stateOf({ clusterId }: AuthReconcileRequest): AuthState {
+    if (this.#state?.cache.clusterId !== clusterId) {
+      this.#state = { cache: new AuthCache(clusterId), lastResult: undefined, failingSinceMs: undefined };
     }
-    const fresh = { cache: new AuthCache(clusterId), lastResult: undefined, failingSinceMs: undefined };
-    this.#states.set(key, fresh);
-    return fresh;
+    return this.#state;
   }
 
   async #reconcileOnce(
@@ -145,7 +135,7 @@ export class AuthReconciler {
   }
 
   /** Hides a failure until it has lasted for `FAILURE_GRACE_MS`. */
-  #applyGracePeriod(state: ClusterState, outcome: AuthOutcome): AuthOutcome {
+  #applyGracePeriod(state: AuthState, outcome: AuthOutcome): AuthOutcome {
     if (outcome.kind !== 'delayed') {
       state.failingSinceMs = undefined;
       return outcome;

@@ -6,7 +6,7 @@ import { PERMANENT_EXIT_CODE } from '../../resources/backup/job-pod.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { SUPPORTED_SINCE_MINOR } from '../../resources/operator-wide-settings.ts';
 import { deleteOrRetry } from '../objects/ownership.ts';
-import type { BackupDeps } from './controller-dependencies.ts';
+import type { BackupOptions } from './controller-dependencies.ts';
 import type { CachedJobPod } from './parse-jobs-and-deployments.ts';
 import { nowMsOf } from './reconcile-schedule.ts';
 
@@ -47,7 +47,7 @@ export function planCleanup(pod: CachedJobPod, kubernetesMinor: number, nowMs: n
 }
 
 export async function finishJob(
-  deps: BackupDeps,
+  deps: BackupOptions,
   pod: CachedJobPod,
   signal: AbortSignal,
 ): Promise<WorkResult> {

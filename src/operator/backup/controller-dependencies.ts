@@ -31,6 +31,7 @@ export type BackupOptions = {
   readonly clock: Clock;
 };
 
+/** The options, with the state of one backup. */
 export type BackupDeps = BackupOptions & {
   readonly applied: AppliedObjects;
   readonly warnings: Warnings;

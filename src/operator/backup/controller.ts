@@ -14,7 +14,7 @@ import { type ControllerOptions, splitKey } from '../cluster/observe/kubernetes-
 import { Warnings } from '../cluster/observe/read-warning-events.ts';
 import { AppliedObjects } from '../objects/applied-objects.ts';
 import { CronSpread } from '../objects/cron-spread.ts';
-import { LastingErrors } from '../objects/lasting-errors.ts';
+import { LastingError } from '../objects/lasting-error.ts';
 import { finishJob } from './clean-up-jobs.ts';
 import type { BackupDeps, BackupOptions, Workloads } from './controller-dependencies.ts';
 import { writeStatus } from './controller-dependencies.ts';
@@ -37,7 +37,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
   const { reader, namespaces, clock, random, onNotification } = options;
   const source = { reader, namespaces, clock, random };
   const spread = new CronSpread((key) => queue.add(key));
-  const { deps, forget, reconcile } = createReconciler(options, spread);
+  const { forget, reconcile } = createReconciler(options, spread);
 
   const watch = <T extends OfCluster>(
     type: ResourceType,
@@ -88,8 +88,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
     };
     // If the backup is deleted meanwhile, this reconcile records its state again.
     const forgetIfGone = (): void => (backups.get(key)?.uid === backup.uid ? undefined : forget(backup));
-    const report = (problem: BackupProblem) => reportLastingError(deps, backup, problem, signal);
-    return deps.errors.watch(backup.uid, reconcile(backup, workloads, signal), report).finally(forgetIfGone);
+    return reconcile(backup, workloads, signal).finally(forgetIfGone);
   };
   const common = { workers: WORKERS, clock, random, onNotification: options.onQueueNotification };
   const queue = createWorkQueue({ ...common, work });
@@ -97,7 +96,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
     ...common,
     work: async (key, signal) => {
       const pod = pods.get(key);
-      return pod === undefined ? { kind: 'done' } : finishJob(deps, pod, signal);
+      return pod === undefined ? { kind: 'done' } : finishJob(options, pod, signal);
     },
   });
 
@@ -114,26 +113,37 @@ export function createBackupController(options: BackupOptions & ControllerOption
   };
 }
 
+type BackupState = BackupDeps & { readonly error: LastingError; readonly cache: ScheduleCache };
+
 /** Creates the reconcile function, and the state that is cached for each backup between reconciles. */
 function createReconciler(options: BackupOptions, spread: CronSpread) {
   const { reader, clock, schedules } = options;
-  const deps = {
-    ...options,
-    applied: new AppliedObjects(options),
-    errors: new LastingErrors(clock),
-    warnings: new Warnings(reader, clock),
-  };
-  const scheduleCaches = new Map<string, ScheduleCache>();
+  const states = new Map<string, BackupState>();
 
   const forget = (backup: CachedBackup): void => {
     schedules.forget(clusterKeyOf(backup), backup.name);
-    deps.applied.forget(backup.uid);
-    deps.errors.forget(backup.uid);
-    deps.warnings.forget(backup.uid);
-    scheduleCaches.delete(backup.uid);
+    states.delete(backup.uid);
   };
 
-  const reconcile = async (
+  const reconcile = (
+    backup: CachedBackup,
+    workloads: Workloads,
+    signal: AbortSignal,
+  ): Promise<WorkResult> => {
+    const state = states.get(backup.uid) ?? {
+      ...options,
+      applied: new AppliedObjects(options),
+      warnings: new Warnings(reader, clock),
+      error: new LastingError(clock),
+      cache: { desired: undefined, report: undefined, problems: {} },
+    };
+    states.set(backup.uid, state);
+    const report = (problem: BackupProblem) => reportLastingError(state, backup, problem, signal);
+    return state.error.watch(reconcileBackup(state, backup, workloads, signal), report);
+  };
+
+  const reconcileBackup = async (
+    state: BackupState,
     backup: CachedBackup,
     workloads: Workloads,
     signal: AbortSignal,
@@ -143,24 +153,22 @@ function createReconciler(options: BackupOptions, spread: CronSpread) {
       return { kind: 'done' };
     }
     if (!backup.isSchedule) {
-      return reconcileOneTimeBackup(deps, backup, workloads, signal);
+      return reconcileOneTimeBackup(state, backup, workloads, signal);
     }
 
-    const cache = scheduleCaches.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
-    scheduleCaches.set(backup.uid, cache);
     const { schedule: line = '' } = backup.spec;
     const schedule = spread.lineOf(`${backup.namespace}/${backup.name}`, line);
     const delayedTo = schedule === line ? undefined : schedule;
     return reconcileSchedule(
-      deps,
+      state,
       { ...backup, spec: { ...backup.spec, schedule }, delayedTo },
       workloads,
-      cache,
+      state.cache,
       signal,
     );
   };
 
-  return { deps, forget, reconcile };
+  return { forget, reconcile };
 }
 
 /** The result of a finished backup stays as it is. */

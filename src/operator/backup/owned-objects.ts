@@ -38,7 +38,7 @@ export async function applyBackupObjects(
 
     const live =
       kind === DEPLOYMENT.kind ? deploymentOf(name) : childOf(appliedKindOf(object), namespace, name);
-    const outcome = await applied.apply(uid, object, live, signal);
+    const outcome = await applied.apply(object, live, signal);
     // The EtcdBackup is about to be deleted with a terminating namespace.
     if (outcome.kind !== 'done' && !isNamespaceTerminating(outcome)) {
       const reason = isNameTaken(outcome) ? 'NameTaken' : 'ObjectRefused';

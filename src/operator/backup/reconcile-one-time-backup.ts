@@ -25,8 +25,8 @@ export async function reconcileOneTimeBackup(
     (each) => each.name === backup.jobName && (backup.isCarriedOut || each.ownerUid === uid),
   );
   const pods = workloads.pods.filter((pod) => job !== undefined && pod.job?.uid === job.uid);
-  await deps.warnings.lookUp(uid, namespace, stuckObjects(job ? [job] : [], pods, nowMs), signal);
-  const warningOf = (each: string) => deps.warnings.of(uid, each);
+  await deps.warnings.lookUp(namespace, stuckObjects(job ? [job] : [], pods, nowMs), signal);
+  const warningOf = (each: string) => deps.warnings.of(each);
   const reported = status.phase === 'Running' ? failedAttemptOf(status) : undefined;
   const problem = job && jobProblem('The backup Job', job, reported, { pods, nowMs, warningOf });
 

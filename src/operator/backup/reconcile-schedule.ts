@@ -281,7 +281,7 @@ async function observeSchedule(
   signal: AbortSignal,
 ): Promise<ScheduleFacts> {
   const { backup, cluster, workloads, cache, needsCheck, check } = context;
-  const { name, namespace, uid, status } = backup;
+  const { name, namespace, status } = backup;
   const nowMs = nowMsOf(deps);
   const times = timesOf(backup, cluster);
 
@@ -303,9 +303,9 @@ async function observeSchedule(
     ...stuckObjects(jobs, pods, nowMs),
     ...(cronJob !== undefined && isOverdue ? [{ name, uid: cronJob.uid }] : []),
   ];
-  await deps.warnings.lookUp(uid, namespace, suspects, signal);
+  await deps.warnings.lookUp(namespace, suspects, signal);
 
-  const ofPods = { pods, nowMs, warningOf: (each: string) => deps.warnings.of(uid, each) };
+  const ofPods = { pods, nowMs, warningOf: (each: string) => deps.warnings.of(each) };
   const runOf =
     (title: string) =>
     (job: CachedJob): ObservedRun => {

@@ -1,4 +1,4 @@
-/** Keeps the connection Secrets of each cluster up to date, without reading Secrets in every reconcile. */
+/** Keeps the connection Secrets of a cluster up to date, without reading Secrets in every reconcile. */
 
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -22,7 +22,7 @@ const INCOMPLETE_POLL_MS = 10_000;
 
 export class ConnectionReconciler {
   readonly #deps: ConnectionReconcilerDeps;
-  readonly #written = new Map<string, { readonly inputs: string; readonly againAtMs: number }>();
+  #written: { readonly inputs: string; readonly againAtMs: number } | undefined;
 
   constructor(deps: ConnectionReconcilerDeps) {
     this.#deps = deps;
@@ -33,7 +33,6 @@ export class ConnectionReconciler {
    * value that changes with the certificates.
    */
   async reconcile(
-    key: string,
     request: ConnectionSecretsRequest,
     certificates: unknown,
     signal: AbortSignal,
@@ -42,24 +41,24 @@ export class ConnectionReconciler {
     const inputs = createHash('sha256')
       .update(JSON.stringify([request, certificates]))
       .digest('base64');
-    const last = this.#written.get(key);
+    const last = this.#written;
     if (last?.inputs === inputs && nowMs() < last.againAtMs) {
       return { kind: 'written', againAtMs: last.againAtMs };
     }
-    this.forget(key);
+    this.invalidate();
     try {
       const isComplete = await writeConnectionSecrets(secrets, request, signal);
       const againAtMs = nowMs() + (isComplete ? POLL_MS : INCOMPLETE_POLL_MS);
-      this.#written.set(key, { inputs, againAtMs });
+      this.#written = { inputs, againAtMs };
       return { kind: 'written', againAtMs };
     } catch (error) {
       return failureOfError(error);
     }
   }
 
-  /** Makes the next call read the Secrets again. Call this after a password changed, and for a deleted cluster. */
-  forget(key: string): void {
-    this.#written.delete(key);
+  /** Makes the next call read the Secrets again. Call this after a password changed. */
+  invalidate(): void {
+    this.#written = undefined;
   }
 }
 

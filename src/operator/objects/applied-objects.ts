@@ -82,10 +82,10 @@ export async function applyOwned<T extends KubeObject>(
   return outcome;
 }
 
+/** The objects that were applied for one owner. */
 export class AppliedObjects {
   readonly #deps: ApplyDeps;
-  /** Indexed by cluster, then by object. */
-  readonly #lastApplied = new Map<string, Map<string, LastApplied>>();
+  readonly #lastApplied = new Map<string, LastApplied>();
 
   constructor(deps: ApplyDeps) {
     this.#deps = deps;
@@ -93,14 +93,12 @@ export class AppliedObjects {
 
   /** Applies `object`, unless the same content was applied before and `live` shows no change since then. */
   async apply(
-    cluster: string,
     object: AppliedObject,
     live: VersionMark | undefined,
     signal: AbortSignal,
   ): Promise<Outcome<'as-wanted' | 'applied'>> {
     const hash = hashOf(object);
-    const lastApplied = this.#entriesOf(cluster);
-    const known = lastApplied.get(keyOf(object));
+    const known = this.#lastApplied.get(keyOf(object));
     const isUnedited = live !== undefined && known?.uid === live.uid && known.mark === live.mark;
     if (isUnedited && known.hash === hash) {
       return { kind: 'done', value: 'as-wanted' };
@@ -115,40 +113,29 @@ export class AppliedObjects {
     if (outcome.kind !== 'done') {
       return outcome;
     }
-    lastApplied.set(keyOf(object), { ...versionMarkOf(outcome.value), hash });
+    this.#lastApplied.set(keyOf(object), { ...versionMarkOf(outcome.value), hash });
     return { kind: 'done', value: 'applied' };
   }
 
   /** Records that a `task`, which writes objects that are not cached, has finished for this content. */
-  markDone(cluster: string, task: string, content: unknown): void {
-    this.#entriesOf(cluster).set(task, { uid: '', mark: '', hash: hashOf(content) });
+  markDone(task: string, content: unknown): void {
+    this.#lastApplied.set(task, { uid: '', mark: '', hash: hashOf(content) });
   }
 
-  isDone(cluster: string, task: string, content: unknown): boolean {
-    return this.#lastApplied.get(cluster)?.get(task)?.hash === hashOf(content);
-  }
-
-  #entriesOf(cluster: string): Map<string, LastApplied> {
-    const entries = this.#lastApplied.get(cluster) ?? new Map<string, LastApplied>();
-    this.#lastApplied.set(cluster, entries);
-    return entries;
+  isDone(task: string, content: unknown): boolean {
+    return this.#lastApplied.get(task)?.hash === hashOf(content);
   }
 
   /** Returns whether `live`, the cached version of the object, is older than the last apply. */
-  isAheadOf(cluster: string, object: ObjectKey, live: VersionMark | undefined): boolean {
-    const known = this.#lastApplied.get(cluster)?.get(keyOf(object));
+  isAheadOf(object: ObjectKey, live: VersionMark | undefined): boolean {
+    const known = this.#lastApplied.get(keyOf(object));
     return known !== undefined && known.uid === live?.uid && Number(known.mark) > Number(live.mark);
   }
 
   /** Returns whether another client has changed the object since the operator applied it. */
-  wasEdited(cluster: string, object: ObjectKey, live: VersionMark): boolean {
-    const known = this.#lastApplied.get(cluster)?.get(keyOf(object));
+  wasEdited(object: ObjectKey, live: VersionMark): boolean {
+    const known = this.#lastApplied.get(keyOf(object));
     return known !== undefined && known.uid === live.uid && known.mark !== live.mark;
-  }
-
-  /** Drops the cached state of a deleted cluster. */
-  forget(cluster: string): void {
-    this.#lastApplied.delete(cluster);
   }
 }
 

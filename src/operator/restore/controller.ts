@@ -7,7 +7,7 @@ import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { type CachedRestore, isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';
 import type { ControllerOptions } from '../cluster/observe/kubernetes-object-caches.ts';
-import { LastingErrors } from '../objects/lasting-errors.ts';
+import { LastingError } from '../objects/lasting-error.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { reconcileRehearsals } from './reconcile-rehearsals.ts';
 import { reconcileRestores } from './reconcile-restores.ts';
@@ -49,7 +49,7 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
       .filter((restore) => clusterOf(restore) === key)
       .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
 
-  const errors = new LastingErrors(clock);
+  const errors = new Map<string, LastingError>();
   const queue = createWorkQueue({
     workers: WORKERS,
     clock,
@@ -61,9 +61,11 @@ export function createRestoreController(options: RestoreDeps & ControllerOptions
         key.split('/').length > 2
           ? reconcileRehearsals(options, all, signal)
           : reconcileRestores(options, key, all, signal);
-      return errors.watch(key, reconcile, (problem) =>
-        reportLastingError(options, key, all, problem, signal),
-      );
+      const error = errors.get(key) ?? new LastingError(clock);
+      errors.set(key, error);
+      // Only keys that are failing keep their entry.
+      void reconcile.then(() => errors.delete(key)).catch(() => undefined);
+      return error.watch(reconcile, (problem) => reportLastingError(options, key, all, problem, signal));
     },
   });
 

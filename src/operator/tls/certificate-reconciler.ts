@@ -1,9 +1,8 @@
 /**
- * Reconciles the certificate Secrets of each cluster: issues, renews and rotates certificates, or copies user-provided
+ * Reconciles the certificate Secrets of a cluster: issues, renews and rotates certificates, or copies user-provided
  * ones.
  */
 
-import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { type DesiredLeaf, desiredLeavesOf } from '../../cluster/desired-leaves.ts';
 import { pairOf } from '../../cluster/tls-secrets.ts';
@@ -34,60 +33,46 @@ export type CertificateOutcome = ReconciledCertificates | SecretsFailure | Unusa
 
 type CachedResult = { readonly inputKey: string; readonly outcome: ReconciledCertificates };
 
-const EMPTY_CACHE: CertificateCache = { ca: undefined, expiries: [], missingSinceMs: undefined };
-
 export class CertificateReconciler {
   readonly #deps: CertificateDeps;
-  readonly #cachedResults = new Map<string, CachedResult>();
-  readonly #caches = new Map<string, CertificateCache>();
+  #cachedResult: CachedResult | undefined;
+  #cache: CertificateCache = { ca: undefined, expiries: [], missingSinceMs: undefined };
 
   constructor(deps: CertificateDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Updates the Secrets of one cluster, advancing a rotation by at most one step. Never throws. If nothing is left to
+   * Updates the Secrets, advancing a rotation by at most one step. Never throws. If nothing is left to
    * do, the result is cached until `againAtMs`, or until an agent's report or the spec changes.
    */
   async reconcile(cluster: ClusterCertificateOptions, signal: AbortSignal): Promise<CertificateOutcome> {
-    const key = keyOf(cluster.namespace, cluster.names.cluster);
     const inputKey = inputKeyOf(cluster);
-    const cached = this.#cachedResults.get(key);
+    const cached = this.#cachedResult;
     if (cached?.inputKey === inputKey && this.#deps.nowMs() < cached.outcome.againAtMs) {
       return cached.outcome;
     }
-    this.#cachedResults.delete(key);
-    const outcome = await this.#tryReconcile(key, cluster, signal);
+    this.#cachedResult = undefined;
+    const outcome = await this.#tryReconcile(cluster, signal);
     if (
       outcome.kind === 'kept' &&
       !isRotationInProgress(outcome.step, outcome.trustStep) &&
       outcome.problem === undefined
     ) {
-      this.#cachedResults.set(key, { inputKey, outcome });
+      this.#cachedResult = { inputKey, outcome };
     }
     return outcome;
   }
 
-  /** Returns the expiry times of a cluster's certificates, as of the last successful reconcile. */
-  expiriesOf(key: string): readonly Expiry[] {
-    return this.#caches.get(key)?.expiries ?? [];
+  /** Returns the expiry times of the certificates, as of the last successful reconcile. */
+  expiries(): readonly Expiry[] {
+    return this.#cache.expiries;
   }
 
-  /** Drops the cached state of a deleted cluster. */
-  forget(key: string): void {
-    this.#cachedResults.delete(key);
-    this.#caches.delete(key);
-  }
-
-  async #tryReconcile(
-    key: string,
-    cluster: ClusterCertificateOptions,
-    signal: AbortSignal,
-  ): Promise<CertificateOutcome> {
+  async #tryReconcile(cluster: ClusterCertificateOptions, signal: AbortSignal): Promise<CertificateOutcome> {
     try {
-      const before = this.#caches.get(key) ?? EMPTY_CACHE;
-      const { outcome, cache } = await reconcileSecrets(this.#deps, cluster, before, signal);
-      this.#caches.set(key, cache);
+      const { outcome, cache } = await reconcileSecrets(this.#deps, cluster, this.#cache, signal);
+      this.#cache = cache;
       return outcome;
     } catch (error) {
       return failureOfError(error);

@@ -1,5 +1,5 @@
 /**
- * The client certificates that the operator presents to each cluster's agents and etcd. That cluster's own CA signs
+ * The client certificates that the operator presents to a cluster's agents and etcd. That cluster's own CA signs
  * them.
  */
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
@@ -47,20 +47,20 @@ type ClusterIdentities = {
 
 export class OperatorClientCertificates {
   readonly #deps: OperatorIdentitiesDeps;
-  readonly #known = new Map<string, ClusterIdentities>();
+  #known: ClusterIdentities | undefined;
 
   constructor(deps: OperatorIdentitiesDeps) {
     this.#deps = deps;
   }
 
-  /** Returns the HTTP client for the agents of cluster `key`, or undefined until the cluster's CA is known. */
-  httpOf(key: string): HttpClient | undefined {
-    return this.#known.get(key)?.http;
+  /** Returns the HTTP client for the agents, or undefined until the cluster's CA is known. */
+  http(): HttpClient | undefined {
+    return this.#known?.http;
   }
 
   /** Sets the CA of the cluster. If the CA has no signing key, the operator keeps using the certificate that it has. */
-  async setAuthority(key: string, authority: Authority): Promise<void> {
-    const known = this.#known.get(key);
+  async setAuthority(authority: Authority): Promise<void> {
+    const known = this.#known;
     const trust = trustBundleOf(authority.ca, 'agent');
     const operator = await this.#ensureIssued(known?.operator, OPERATOR_NAME, authority, trust);
     if (operator === undefined) {
@@ -76,15 +76,15 @@ export class OperatorClientCertificates {
       root: undefined,
       http: (this.#deps.openHttp ?? createHttpClient)({ identity: () => added.operator.material }),
     };
-    this.#known.set(key, added);
+    this.#known = added;
   }
 
   /**
    * Returns the certificate for etcd's root user. etcd uses the common name of a certificate as the user name (3.5–3.7,
    * `AuthInfoFromTLS`). @throws SecretsError
    */
-  async asRoot(key: string): Promise<TlsMaterial> {
-    const known = this.#known.get(key);
+  async asRoot(): Promise<TlsMaterial> {
+    const known = this.#known;
     const { authority } = known ?? {};
     const trust = authority === undefined ? '' : trustBundleOf(authority.ca, 'client');
     const root = authority && (await this.#ensureIssued(known?.root, ROOT, authority, trust));
@@ -102,18 +102,17 @@ export class OperatorClientCertificates {
    * Renews the operator's certificate, independently of any other work on the cluster. Reads the Secrets if the CA is
    * not known yet, which happens when the operator has just started or the cluster is paused.
    */
-  async ensure(key: string, namespace: string, cluster: string, signal: AbortSignal): Promise<void> {
+  async ensure(namespace: string, cluster: string, signal: AbortSignal): Promise<void> {
     const authority =
-      this.#known.get(key)?.authority ??
-      (await this.#read(namespace, cluster, signal).catch(() => undefined));
+      this.#known?.authority ?? (await this.#read(namespace, cluster, signal).catch(() => undefined));
     if (authority !== undefined) {
-      await this.setAuthority(key, authority).catch(() => undefined);
+      await this.setAuthority(authority).catch(() => undefined);
     }
   }
 
-  forget(key: string): void {
-    void this.#known.get(key)?.http.close();
-    this.#known.delete(key);
+  /** Closes the connections to the agents. */
+  close(): void {
+    void this.#known?.http.close();
   }
 
   async #read(namespace: string, cluster: string, signal: AbortSignal): Promise<Authority | undefined> {

@@ -75,7 +75,6 @@ export function aCluster(t: TestContext) {
     reconcile: (overrides: Overrides = {}): Promise<AuthReconcileResult> =>
       reconciler.reconcile(
         {
-          key: 'shop/demo',
           namespace: 'shop',
           names: objectNamesOf('demo'),
           clusterId: CLUSTER,

@@ -1,28 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ClusterUidTracker, followAgents } from '../../../src/operator/cluster/controller.ts';
+import { followAgents } from '../../../src/operator/cluster/controller.ts';
 import type { FollowedPod } from '../../../src/operator/cluster/observe/agent-status-poller.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../support/observed-cluster-fixture.ts';
-
-describe('an observed cluster', () => {
-  it('counts as re-created each time its name has a different UID', () => {
-    const incarnations = new ClusterUidTracker();
-    const answers = ['a', 'a', 'b', 'b', 'c', 'a'].map((uid) => incarnations.wasRecreated('shop/demo', uid));
-    assert.deepEqual(answers, [false, false, true, false, true, true]);
-    assert.equal(
-      incarnations.wasRecreated('shop-2/demo', 'x'),
-      false,
-      'the same name in another namespace is tracked separately',
-    );
-  });
-
-  it('does not count as re-created if the deletion of the previous cluster was observed', () => {
-    const incarnations = new ClusterUidTracker();
-    incarnations.wasRecreated('shop/demo', 'a');
-    incarnations.forget('shop/demo');
-    assert.equal(incarnations.wasRecreated('shop/demo', 'b'), false);
-  });
-});
 
 const TLS = { client: 'tls', peer: 'tls' } as const;
 
@@ -32,7 +12,7 @@ async function namesIn({ observed }: AnObservedCluster): Promise<readonly (strin
   let ensured = 0;
   const deps = {
     agents: {
-      follow: (_key: string, pods: readonly FollowedPod[]) => {
+      follow: (pods: readonly FollowedPod[]) => {
         followed = pods;
       },
     },
@@ -43,7 +23,7 @@ async function namesIn({ observed }: AnObservedCluster): Promise<readonly (strin
     },
     clusterDomain: 'cluster.local',
   };
-  const place = { key: 'default/demo', namespace: 'default', name: 'demo' };
+  const place = { namespace: 'default', name: 'demo' };
   await followAgents(deps, { ...observed, ...place }, new AbortController().signal);
   assert.equal(ensured, followed.some(({ secureName }) => secureName !== undefined) ? 1 : 0);
   return followed.map(({ secureName }) => secureName);

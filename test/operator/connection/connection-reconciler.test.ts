@@ -50,7 +50,7 @@ function setUp(t: TestContext) {
     secrets,
     put,
     reconcile: (changes: Partial<ConnectionSecretsRequest> = {}, certificates = 1) =>
-      reconciler.reconcile('shop/demo', { ...request, ...changes }, certificates, t.signal),
+      reconciler.reconcile({ ...request, ...changes }, certificates, t.signal),
     read: (name: string) => Object.fromEntries(dataIn(secrets.get(name) ?? assert.fail(`no Secret ${name}`))),
   };
 }

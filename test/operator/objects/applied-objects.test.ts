@@ -5,7 +5,6 @@ import { AppliedObjects, versionMarkOf } from '../../../src/operator/objects/app
 import type { AppliedObject } from '../../../src/resources/applied-object-types.ts';
 import type { AnyModel, AnyObject } from '../../support/any-object.ts';
 
-const KEY = 'ns/demo';
 const signal = new AbortController().signal;
 
 function anObject(kind: 'Service' | 'StatefulSet', name: string, fields: object = {}): AppliedObject {
@@ -44,10 +43,10 @@ describe('an applied object', () => {
     const server = new FakeApiServer();
     const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
-    const first = await objects.apply(KEY, object, undefined, signal);
+    const first = await objects.apply(object, undefined, signal);
     assert.deepEqual(first, { kind: 'done', value: 'applied' });
     const live = { uid: 'uid-a', mark: '101' };
-    assert.deepEqual(await objects.apply(KEY, object, live, signal), { kind: 'done', value: 'as-wanted' });
+    assert.deepEqual(await objects.apply(object, live, signal), { kind: 'done', value: 'as-wanted' });
     assert.deepEqual(server.applied, ['Service a']);
   });
 
@@ -55,7 +54,7 @@ describe('an applied object', () => {
     const server = new FakeApiServer();
     const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
-    await objects.apply(KEY, object, undefined, signal);
+    await objects.apply(object, undefined, signal);
     const cases: readonly (readonly [AppliedObject, { uid: string; mark: string } | undefined])[] = [
       [anObject('Service', 'a', { spec: { type: 'NodePort' } }), { uid: 'uid-a', mark: '101' }],
       [anObject('Service', 'a', { spec: { type: 'NodePort' } }), { uid: 'uid-a', mark: '999' }],
@@ -64,7 +63,7 @@ describe('an applied object', () => {
     ];
     for (const [desired, live] of cases) {
       const before = server.applied.length;
-      await objects.apply(KEY, desired, live, signal);
+      await objects.apply(desired, live, signal);
       assert.equal(server.applied.length, before + 1, JSON.stringify(live));
     }
   });
@@ -73,13 +72,13 @@ describe('an applied object', () => {
     const server = new FakeApiServer();
     const objects = new AppliedObjects({ reader: server, writer: server });
     const all = ['a', 'b', 'c', 'd'].map((name) => anObject('Service', name));
-    await Promise.all(all.map((object) => objects.apply(KEY, object, undefined, signal)));
+    await Promise.all(all.map((object) => objects.apply(object, undefined, signal)));
     const marks = new Map(server.applied.map((text, index) => [text, String(101 + index)]));
     await Promise.all(
       all.map((object) => {
         const { name } = object.metadata;
         const live = { uid: `uid-${name}`, mark: marks.get(`Service ${name}`) ?? '' };
-        return objects.apply(KEY, object, live, signal);
+        return objects.apply(object, live, signal);
       }),
     );
     assert.equal(server.applied.length, 4, 'each was applied once');
@@ -90,20 +89,10 @@ describe('an applied object', () => {
     const objects = new AppliedObjects({ reader: server, writer: server });
     const object = anObject('Service', 'a');
     server.answer = { kind: 'unknown', why: 'no answer in time' };
-    assert.equal((await objects.apply(KEY, object, undefined, signal)).kind, 'unknown');
+    assert.equal((await objects.apply(object, undefined, signal)).kind, 'unknown');
     server.answer = undefined;
-    const applied = await objects.apply(KEY, object, { uid: 'uid-a', mark: '101' }, signal);
+    const applied = await objects.apply(object, { uid: 'uid-a', mark: '101' }, signal);
     assert.deepEqual(applied, { kind: 'done', value: 'applied' });
-  });
-
-  it('is forgotten with its cluster', async () => {
-    const server = new FakeApiServer();
-    const objects = new AppliedObjects({ reader: server, writer: server });
-    const object = anObject('Service', 'a');
-    await objects.apply(KEY, object, undefined, signal);
-    objects.forget(KEY);
-    await objects.apply(KEY, object, { uid: 'uid-a', mark: '101' }, signal);
-    assert.equal(server.applied.length, 2);
   });
 });
 
@@ -112,13 +101,12 @@ describe('a cached object that is older than the applied one', () => {
     const server = new FakeApiServer();
     const objects = new AppliedObjects({ reader: server, writer: server });
     const set = anObject('StatefulSet', 'demo');
-    await objects.apply(KEY, anObject('Service', 'a'), undefined, signal);
-    await objects.apply(KEY, set, undefined, signal);
-    const isAhead = (mark: string, uid = 'uid-demo'): boolean => objects.isAheadOf(KEY, set, { uid, mark });
+    await objects.apply(anObject('Service', 'a'), undefined, signal);
+    await objects.apply(set, undefined, signal);
+    const isAhead = (mark: string, uid = 'uid-demo'): boolean => objects.isAheadOf(set, { uid, mark });
     assert.deepEqual([isAhead('1'), isAhead('2'), isAhead('3')], [true, false, false]);
     assert.equal(isAhead('1', 'another'), false, 'a re-created object is not an older version');
-    assert.equal(objects.isAheadOf(KEY, set, undefined), false);
-    assert.equal(objects.isAheadOf('ns/other', set, { uid: 'uid-demo', mark: '1' }), false);
+    assert.equal(objects.isAheadOf(set, undefined), false);
   });
 });
 

@@ -9,7 +9,6 @@ import { fakeRecords } from '../../adapters/controller-runtime/election/fake-rec
 
 const START_MS = Date.parse('2026-05-01T12:00:00Z');
 const DAY_MS = 86_400_000;
-const KEY = 'shop/demo';
 
 const AGENT = {
   commonName: 'root',
@@ -45,7 +44,7 @@ function anOperator(t: TestContext) {
     },
     nowMs: () => nowMs,
   });
-  t.after(() => identities.forget(KEY));
+  t.after(() => identities.close());
   return {
     identities,
     issued,
@@ -59,9 +58,9 @@ describe('the operator’s client certificate for etcd', () => {
   it('is for root, is signed by the cluster’s own CA, and is issued only on first use', async (t) => {
     const { identities, issued } = anOperator(t);
     const ca = await someCa();
-    await identities.setAuthority(KEY, { ca, agent: undefined });
+    await identities.setAuthority({ ca, agent: undefined });
     assert.deepEqual(issued, ['quorate-operator']);
-    const { certificate, ca: trusted } = await identities.asRoot(KEY);
+    const { certificate, ca: trusted } = await identities.asRoot();
     assert.equal(readCertificate(certificate)?.commonName, 'root');
     assert.deepEqual(readCertificate(certificate)?.usages, ['client']);
     assert.ok(isSignedBy(certificate, ca.current.certificate));
@@ -70,17 +69,17 @@ describe('the operator’s client certificate for etcd', () => {
 
   it('is reused until it is due for renewal or the CA changes', async (t) => {
     const { identities, issued, later } = anOperator(t);
-    await identities.setAuthority(KEY, { ca: await someCa(), agent: undefined });
-    await identities.asRoot(KEY);
+    await identities.setAuthority({ ca: await someCa(), agent: undefined });
+    await identities.asRoot();
     issued.length = 0;
     later(4 * DAY_MS);
-    await identities.asRoot(KEY);
+    await identities.asRoot();
     assert.deepEqual(issued, []);
     later(DAY_MS);
-    await identities.asRoot(KEY);
+    await identities.asRoot();
     assert.deepEqual(issued, ['root']);
-    await identities.setAuthority(KEY, { ca: await someCa(), agent: undefined });
-    await identities.asRoot(KEY);
+    await identities.setAuthority({ ca: await someCa(), agent: undefined });
+    await identities.asRoot();
     assert.deepEqual(issued, ['root', 'quorate-operator', 'root']);
   });
 
@@ -88,18 +87,18 @@ describe('the operator’s client certificate for etcd', () => {
     const { identities } = anOperator(t);
     const { certificate } = await issueCa('given', START_MS, DAY_MS);
     const provided = { bundle: certificate, isWithOwn: false, sinceMs: START_MS };
-    await identities.setAuthority(KEY, { ca: { ...(await someCa()), provided }, agent: undefined });
-    const { ca } = await identities.asRoot(KEY);
+    await identities.setAuthority({ ca: { ...(await someCa()), provided }, agent: undefined });
+    const { ca } = await identities.asRoot();
     assert.equal(certificatesIn(ca).length, 2);
     assert.ok(ca.includes(certificate));
   });
 
   it('is renewed independently of other work on the cluster', async (t) => {
     const { identities, issued, later } = anOperator(t);
-    await identities.setAuthority(KEY, { ca: await someCa(), agent: undefined });
+    await identities.setAuthority({ ca: await someCa(), agent: undefined });
     for (const _ of [1, 2, 3]) {
       later(5 * DAY_MS);
-      await identities.ensure(KEY, 'shop', 'demo', t.signal);
+      await identities.ensure('shop', 'demo', t.signal);
     }
     assert.equal(issued.length, 4);
   });
@@ -109,17 +108,17 @@ describe('the operator’s client certificate for etcd', () => {
     const ca = await someCa();
     const agent = await issueLeaf(ca.current, AGENT, START_MS);
     const without = { ...ca, current: { ...ca.current, key: '' } };
-    await identities.setAuthority(KEY, { ca: without, agent });
-    const { certificate } = await identities.asRoot(KEY);
+    await identities.setAuthority({ ca: without, agent });
+    const { certificate } = await identities.asRoot();
     assert.equal(certificate, agent.certificate);
     assert.deepEqual(issued, []);
-    assert.ok(identities.httpOf(KEY) !== undefined);
-    await identities.setAuthority(KEY, { ca, agent });
+    assert.ok(identities.http() !== undefined);
+    await identities.setAuthority({ ca, agent });
     assert.deepEqual(issued, ['quorate-operator'], 'a certificate is issued once the key is back');
   });
 
   it('is unavailable while the CAs are not known', async (t) => {
     const { identities } = anOperator(t);
-    await assert.rejects(identities.asRoot(KEY), SecretsError);
+    await assert.rejects(identities.asRoot(), SecretsError);
   });
 });

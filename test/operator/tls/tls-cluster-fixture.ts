@@ -113,7 +113,7 @@ export function aTlsCluster(
     own: (clusterUid: string) => {
       uid = clusterUid;
     },
-    expiries: () => reconciler.expiriesOf('shop/demo'),
+    expiries: () => reconciler.expiries(),
     advance: (ms: number) => {
       nowMs += ms;
     },

@@ -10,6 +10,12 @@ export type WorkResult =
   /** The work failed with a known cause. It is retried with a backoff that grows with each consecutive failure. */
   | { readonly kind: 'failed'; readonly why: string };
 
+/**
+ * Requests another reconcile at a wall-clock time, unless a change triggers one sooner. The earliest
+ * request of a reconcile wins, and undefined requests nothing. A failed reconcile is retried with backoff instead.
+ */
+export type RequeueAt = (atMs: number | undefined) => void;
+
 /** A notification from the queue, for metrics and logs. */
 export type QueueNotification =
   | { readonly kind: 'started'; readonly key: string; readonly waitedMs: number }

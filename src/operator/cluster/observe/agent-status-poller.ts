@@ -27,19 +27,14 @@ type ReceivedReport = Extract<AgentReport, { kind: 'heard' }>;
 
 type AgentWatchDeps = {
   readonly http: HttpClient;
-  /**
-   * Returns the TLS client for a cluster's agents, or undefined while the operator has no client certificate for them.
-   */
-  readonly secureHttp: (cluster: string) => HttpClient | undefined;
+  /** Returns the TLS client for the agents, or undefined while the operator has no client certificate for them. */
+  readonly secureHttp: () => HttpClient | undefined;
   readonly agentPort: number;
   readonly agentTlsPort: number;
   readonly clock: Clock;
   readonly random: () => number;
-  /**
-   * Called when an agent of `cluster` reports a change, starts or stops responding, or misses the first-response
-   * timeout.
-   */
-  readonly onChange: (cluster: string) => void;
+  /** Called when an agent reports a change, starts or stops responding, or misses the first-response timeout. */
+  readonly onChange: () => void;
 };
 
 /**
@@ -67,11 +62,11 @@ type Followed = FollowedPod & {
   unparsed: string | undefined;
 };
 
-/** Polls the agents of every cluster that is passed to `follow`. */
+/** Polls the agents of one cluster. */
 export class AgentStatusPoller {
   readonly #deps: AgentWatchDeps;
   readonly #signal: AbortSignal;
-  readonly #followed = new Map<string, Map<string, Followed>>();
+  readonly #followed = new Map<string, Followed>();
 
   /** All requests are canceled when `signal` aborts. */
   constructor(deps: AgentWatchDeps, signal: AbortSignal) {
@@ -79,26 +74,20 @@ export class AgentStatusPoller {
     this.#signal = signal;
   }
 
-  /** Sets the Pods of `cluster` whose agents are polled. Pass an empty list for a deleted cluster. */
-  follow(cluster: string, pods: readonly FollowedPod[]): void {
-    const known = this.#followed.get(cluster) ?? new Map<string, Followed>();
-    for (const [uid, followed] of known) {
+  /** Sets the Pods whose agents are polled. An empty list stops all requests. */
+  follow(pods: readonly FollowedPod[]): void {
+    for (const [uid, followed] of this.#followed) {
       const isSame = (pod: FollowedPod): boolean =>
         pod.uid === uid && pod.address === followed.address && pod.secureName === followed.secureName;
       if (!pods.some(isSame)) {
         followed.stop.abort();
-        known.delete(uid);
+        this.#followed.delete(uid);
       }
     }
     for (const pod of pods) {
-      if (!known.has(pod.uid)) {
-        known.set(pod.uid, this.#start(cluster, pod));
+      if (!this.#followed.has(pod.uid)) {
+        this.#followed.set(pod.uid, this.#start(pod));
       }
-    }
-    if (known.size === 0) {
-      this.#followed.delete(cluster);
-    } else {
-      this.#followed.set(cluster, known);
     }
   }
 
@@ -106,8 +95,8 @@ export class AgentStatusPoller {
    * Returns the last report of a Pod's agent, with monotonic-clock times, or undefined if the agent is not being
    * polled.
    */
-  reportOf(cluster: string, podUid: string): AgentReport | undefined {
-    const followed = this.#followed.get(cluster)?.get(podUid);
+  reportOf(podUid: string): AgentReport | undefined {
+    const followed = this.#followed.get(podUid);
     if (followed === undefined) {
       return undefined;
     }
@@ -122,22 +111,22 @@ export class AgentStatusPoller {
   /**
    * Asks an agent to read the formation record now. The caller repeats the request until the agent's report changes.
    */
-  async signal(cluster: string, podUid: string, signal: AbortSignal): Promise<void> {
-    const followed = this.#followed.get(cluster)?.get(podUid);
+  async signal(podUid: string, signal: AbortSignal): Promise<void> {
+    const followed = this.#followed.get(podUid);
     if (followed !== undefined) {
-      await this.#send(cluster, followed, { path: '/recheck', timeoutMs: ANSWER_MS_MAX }, signal);
+      await this.#send(followed, { path: '/recheck', timeoutMs: ANSWER_MS_MAX }, signal);
     }
   }
 
   /** Asks the agent in a Pod to which members its etcd is connected now. */
-  async links(cluster: string, podUid: string, signal: AbortSignal): Promise<PeerLinks | undefined> {
-    const followed = this.#followed.get(cluster)?.get(podUid);
+  async links(podUid: string, signal: AbortSignal): Promise<PeerLinks | undefined> {
+    const followed = this.#followed.get(podUid);
     const answer =
-      followed && (await this.#send(cluster, followed, { path: '/links', timeoutMs: ANSWER_MS_MAX }, signal));
+      followed && (await this.#send(followed, { path: '/links', timeoutMs: ANSWER_MS_MAX }, signal));
     return answer?.kind === 'answered' ? parsePeerLinks(parseJson(answer.body)) : undefined;
   }
 
-  #start(cluster: string, pod: FollowedPod): Followed {
+  #start(pod: FollowedPod): Followed {
     const followed: Followed = {
       ...pod,
       stop: new AbortController(),
@@ -146,26 +135,26 @@ export class AgentStatusPoller {
       unparsed: undefined,
     };
     const signal = AbortSignal.any([this.#signal, followed.stop.signal]);
-    void this.#poll(cluster, followed, signal);
-    void this.#notifyIfUnresponsive(cluster, followed, signal);
+    void this.#poll(followed, signal);
+    void this.#notifyIfUnresponsive(followed, signal);
     return followed;
   }
 
   /**
    * Calls `onChange` if the agent misses the first-response timeout, because no other event would trigger a reconcile.
    */
-  async #notifyIfUnresponsive(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
+  async #notifyIfUnresponsive(followed: Followed, signal: AbortSignal): Promise<void> {
     await pause(FIRST_ANSWER_MS_MAX + 1, signal);
     if (!signal.aborted && followed.report === undefined) {
-      this.#deps.onChange(cluster);
+      this.#deps.onChange();
     }
   }
 
-  async #poll(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
+  async #poll(followed: Followed, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
       const requestedMs = this.#deps.clock.nowMs();
       const before = followed.report;
-      await this.#requestStatus(cluster, followed, signal);
+      await this.#requestStatus(followed, signal);
       const isReachable = followed.report?.reachable === true;
       failures = isReachable ? 0 : failures + 1;
       if (failures > 0) {
@@ -176,29 +165,24 @@ export class AgentStatusPoller {
     }
   }
 
-  async #requestStatus(cluster: string, pod: Followed, signal: AbortSignal): Promise<void> {
+  async #requestStatus(pod: Followed, signal: AbortSignal): Promise<void> {
     const since = pod.report?.reachable === true ? pod.report.status.etag : undefined;
     const query = new URLSearchParams({ since: since ?? '', wait: `${WAIT_SECONDS}s`, follow: '' });
     const [path, waitMs] = since === undefined ? ['/status', 0] : [`/status?${query}`, WAIT_SECONDS * 1_000];
     let hasLines = false;
     const onLine = (line: string): void => {
       hasLines = true;
-      this.#receive(cluster, pod, line);
+      this.#receive(pod, line);
     };
-    const answer = await this.#send(
-      cluster,
-      pod,
-      { path, timeoutMs: waitMs + ANSWER_MS_MAX, onLine },
-      signal,
-    );
+    const answer = await this.#send(pod, { path, timeoutMs: waitMs + ANSWER_MS_MAX, onLine }, signal);
     const body = answer.kind === 'answered' && answer.status === 200 ? answer.body : undefined;
     if (!signal.aborted && !(hasLines && body === '')) {
-      this.#receive(cluster, pod, body);
+      this.#receive(pod, body);
     }
   }
 
   /** Updates the report from the text of a status. `text` is undefined if the agent did not respond. */
-  #receive(cluster: string, pod: Followed, text: string | undefined): void {
+  #receive(pod: Followed, text: string | undefined): void {
     const before = pod.report;
     const reportedAtMs = this.#deps.clock.nowMs();
     if (before?.reachable === true && text?.endsWith(`"etag":"${before.status.etag}"}`) === true) {
@@ -216,12 +200,11 @@ export class AgentStatusPoller {
     }
     // Each response is a new object, so compare the ETags, which change only when something relevant changes.
     if (pod.report?.status.etag !== before?.status.etag || pod.report?.reachable !== before?.reachable) {
-      this.#deps.onChange(cluster);
+      this.#deps.onChange();
     }
   }
 
   async #send(
-    cluster: string,
     { address, secureName }: FollowedPod,
     {
       path,
@@ -230,7 +213,7 @@ export class AgentStatusPoller {
     signal: AbortSignal,
   ): Promise<HttpClientResult> {
     const { http, secureHttp, agentPort, agentTlsPort } = this.#deps;
-    const client = secureName === undefined ? http : secureHttp(cluster);
+    const client = secureName === undefined ? http : secureHttp();
     if (client === undefined) {
       return { kind: 'unknown', why: 'the operator has no client certificate for this agent yet' };
     }

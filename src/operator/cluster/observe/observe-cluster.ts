@@ -22,7 +22,7 @@ import type {
 } from '../../../resources/read/observed-cluster.ts';
 import { volumeCheckNameOf } from '../../../resources/volume-check.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { VersionMark } from '../../objects/applied-objects.ts';
+import type { AppliedObjects, VersionMark } from '../../objects/applied-objects.ts';
 import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
 import type { AgentStatusPoller } from './agent-status-poller.ts';
 import type { BackupScheduleCache } from './backup-schedule-cache.ts';
@@ -53,16 +53,19 @@ export type ClusterObservation = ObservedCluster & {
   readonly hasPodLeft: () => boolean;
 };
 
-export type ObserveDeps = {
-  readonly views: Pick<ObjectCaches, 'cluster' | 'child' | 'egressSelectors' | 'nodes'>;
+/** The part of a `ClusterState` that an observation includes. */
+type ObservedState = {
+  readonly uid: string;
   readonly agents: Pick<AgentStatusPoller, 'reportOf'>;
-  readonly clock: Clock;
-  readonly applied: {
-    /** Returns whether the cached object `live` is older than the version that this operator last applied. */
-    isAheadOf(cluster: string, object: ObjectKey, live: VersionMark | undefined): boolean;
-  };
+  readonly applied: Pick<AppliedObjects, 'isAheadOf'>;
   readonly uncachedWrites: UncachedWrites;
   readonly warnings: Pick<Warnings, 'of'>;
+};
+
+export type ObserveDeps = {
+  readonly views: Pick<ObjectCaches, 'cluster' | 'child' | 'egressSelectors' | 'nodes'>;
+  readonly states: { get(key: string): ObservedState | undefined };
+  readonly clock: Clock;
   readonly schedules?: Pick<BackupScheduleCache, 'of'>;
   /** See `ObservedCluster`. */
   readonly advice?: string | undefined;
@@ -75,13 +78,17 @@ const ORDINALS = ordinalsOf(ORDINAL_MAX + 1);
  * precedence over a cache that does not show them yet.
  */
 export function observeCluster(deps: ObserveDeps, key: string): ClusterObservation | undefined {
-  const { views, clock, uncachedWrites } = deps;
+  const { views, clock } = deps;
   const cluster = views.cluster(key);
   const [namespace = '', name] = splitKey(key);
   const uid = cluster?.metadata.uid;
   if (cluster === undefined || uid === undefined) {
     return undefined;
   }
+
+  // A cluster has no state until its first reconcile.
+  const known = deps.states.get(key);
+  const state = known?.uid === uid ? known : undefined;
 
   const part = (type: ResourceType, child: string): CachedPart | undefined =>
     views.child(type, namespace, child)?.part;
@@ -108,15 +115,15 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     name,
     uid,
     nowMs,
-    ...withTakeover(uncachedWrites.latest(key, cluster), schedules),
-    statefulSet: set && asApplied(deps, key, namespace, set.set),
-    pods: uncachedWrites.withRemovals(key, pods).map((pod) => ({
+    ...withTakeover(state?.uncachedWrites.latest(cluster) ?? cluster, schedules),
+    statefulSet: set && asApplied(state, set.set, views.child(STATEFUL_SET, namespace, name)),
+    pods: (state?.uncachedWrites.withRemovals(pods) ?? pods).map((pod) => ({
       ...pod,
-      problem: pod.problem ?? (pod.etcdRuns ? undefined : deps.warnings.of(key, pod.uid)),
-      agent: agentReport(deps, key, pod.uid, nowMs),
+      problem: pod.problem ?? (pod.etcdRuns ? undefined : state?.warnings.of(pod.uid)),
+      agent: agentReport(state?.agents.reportOf(pod.uid), clock, nowMs),
     })),
     claims: claims.map((value) => {
-      const problem = value.hasVolume ? undefined : deps.warnings.of(key, value.uid);
+      const problem = value.hasVolume ? undefined : state?.warnings.of(value.uid);
       return problem === undefined ? value : { ...value, problem };
     }),
     record: recordOf(record, uid, cluster.status?.clusterID !== undefined),
@@ -159,29 +166,20 @@ function recordOf(part: CachedPart | undefined, uid: string, hasFormed: boolean)
  * StatefulSet controller sets it.
  */
 function asApplied(
-  { views, applied, warnings }: ObserveDeps,
-  key: string,
-  namespace: string,
+  state: ObservedState | undefined,
   set: ObservedStatefulSet,
+  live: VersionMark | undefined,
 ): ObservedStatefulSet {
-  const [, name] = splitKey(key);
-  const live = views.child(STATEFUL_SET, namespace, name);
-  const problem = warnings.of(key, set.uid);
+  const problem = state?.warnings.of(set.uid);
   return {
     ...set,
     ...(problem === undefined ? {} : { problem }),
-    ...(applied.isAheadOf(key, keyOfSet(name), live) ? { updateRevision: null } : {}),
+    ...(state?.applied.isAheadOf(keyOfSet(set.name), live) === true ? { updateRevision: null } : {}),
   };
 }
 
 /** Returns the agent's report, with times converted from the monotonic clock to the wall clock that the status uses. */
-function agentReport(
-  { agents, clock }: ObserveDeps,
-  key: string,
-  podUid: string,
-  nowMs: number,
-): AgentReport {
-  const report = agents.reportOf(key, podUid);
+function agentReport(report: AgentReport | undefined, clock: Clock, nowMs: number): AgentReport {
   const onWallClock = (ms: number): number => nowMs - (clock.nowMs() - ms);
   if (report?.kind === 'heard') {
     return { ...report, reportedAtMs: onWallClock(report.reportedAtMs) };

@@ -77,19 +77,19 @@ const IGNORED_REASONS: ReadonlySet<string> = new Set([
   'Provisioning',
 ]);
 type Lookup = {
-  /** When the cluster first had a stuck object, on the monotonic clock. */
+  /** When the owner first had a stuck object, on the monotonic clock. */
   readonly sinceMs: number;
   readonly dueMs: number;
   readonly problems: ReadonlyMap<string, PodProblem>;
 };
 
+/** The warnings about the stuck objects of one cluster or backup. */
 export class Warnings {
   readonly #reader: Pick<ObjectReader, 'list'>;
   readonly #clock: Clock;
-  /** The last lookup, by cluster. */
-  readonly #lookups = new Map<string, Lookup>();
-  /** When each cluster last had no stuck object, on the monotonic clock. Earlier warnings are obsolete. */
-  readonly #clearMs = new Map<string, number>();
+  #lookup: Lookup | undefined;
+  /** When no object was last stuck, on the monotonic clock. Earlier warnings are obsolete. */
+  #clearMs = Number.NEGATIVE_INFINITY;
 
   constructor(reader: Pick<ObjectReader, 'list'>, clock: Clock) {
     this.#reader = reader;
@@ -97,36 +97,34 @@ export class Warnings {
   }
 
   /** Returns the last warning about the object with this UID. */
-  of(cluster: string, uid: string): PodProblem | undefined {
-    return this.#lookups.get(cluster)?.problems.get(uid);
+  of(uid: string): PodProblem | undefined {
+    return this.#lookup?.problems.get(uid);
   }
 
   /**
-   * Reads the Events of the stuck objects of `cluster`, unless the last lookup is still recent.
+   * Reads the Events of the stuck objects, unless the last lookup is still recent.
    *
    * @returns the delay until the next lookup
    */
   async lookUp(
-    cluster: string,
     namespace: string,
     stuck: readonly StuckObject[],
     signal: AbortSignal,
-  ): Promise<{ readonly againAfterMs: number | undefined }> {
-    const before = this.#lookups.get(cluster);
+  ): Promise<number | undefined> {
+    const before = this.#lookup;
     const nowMs = this.#clock.nowMs();
     if (stuck.length === 0) {
-      this.#lookups.delete(cluster);
-      this.#clearMs.set(cluster, nowMs);
-      return { againAfterMs: undefined };
+      this.#lookup = undefined;
+      this.#clearMs = nowMs;
+      return undefined;
     }
     if (before !== undefined && nowMs < before.dueMs) {
-      return { againAfterMs: before.dueMs - nowMs };
+      return before.dueMs - nowMs;
     }
 
     const sinceMs = before?.sinceMs ?? nowMs;
     const stuckMs = nowMs - sinceMs;
-    const clearMs = this.#clearMs.get(cluster) ?? Number.NEGATIVE_INFINITY;
-    const oldestMs = Date.parse(this.#clock.timestamp()) - (nowMs - clearMs) - WARNED_BEFORE_MS_MAX;
+    const oldestMs = Date.parse(this.#clock.timestamp()) - (nowMs - this.#clearMs) - WARNED_BEFORE_MS_MAX;
     const found = await Promise.all(
       stuck.map(
         async ({ uid }) =>
@@ -134,18 +132,12 @@ export class Warnings {
       ),
     );
 
-    const againAfterMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, stuckMs / 2));
+    const pollMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, stuckMs / 2));
     const problems = new Map(
       found.flatMap(([uid, problem]) => (problem === undefined ? [] : [[uid, problem]])),
     );
-    this.#lookups.set(cluster, { sinceMs, dueMs: nowMs + againAfterMs, problems });
-    return { againAfterMs };
-  }
-
-  /** Removes the entries of a deleted cluster. */
-  forget(cluster: string): void {
-    this.#lookups.delete(cluster);
-    this.#clearMs.delete(cluster);
+    this.#lookup = { sinceMs, dueMs: nowMs + pollMs, problems };
+    return pollMs;
   }
 }
 

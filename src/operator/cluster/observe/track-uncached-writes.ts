@@ -16,31 +16,30 @@ type Written = {
   readonly atMs: number;
 };
 
-/** The last written status and the Pod deletions of each cluster, by cluster key. */
+/** The last written status and the Pod deletions of one cluster. */
 export class UncachedWrites {
-  readonly #statuses = new Map<string, Written>();
-  readonly #removedPods = new Map<string, Set<string>>();
+  #written: Written | undefined;
+  readonly #removedPods = new Set<string>();
 
-  /** Records that `status` was written at wall-clock time `atMs`. The second argument is the API server's response. */
-  recordStatus(cluster: string, { metadata }: LiveObject, status: EtcdClusterStatus, atMs: number): void {
+  /** Records that `status` was written at wall-clock time `atMs`. The first argument is the API server's response. */
+  recordStatus({ metadata }: LiveObject, status: EtcdClusterStatus, atMs: number): void {
     const { uid, resourceVersion } = metadata;
-    this.#statuses.set(cluster, { uid, resourceVersion, status, atMs });
+    this.#written = { uid, resourceVersion, status, atMs };
   }
 
-  /** Returns when this process last wrote the status of `cluster`. */
-  statusWrittenMs(cluster: string): number | undefined {
-    return this.#statuses.get(cluster)?.atMs;
+  /** Returns when this process last wrote the status. */
+  statusWrittenMs(): number | undefined {
+    return this.#written?.atMs;
   }
 
   /** Records that the API server accepted the deletion of this Pod. */
-  recordRemoval(cluster: string, podUid: string): void {
-    const uids = this.#removedPods.get(cluster) ?? new Set<string>();
-    this.#removedPods.set(cluster, uids.add(podUid));
+  recordRemoval(podUid: string): void {
+    this.#removedPods.add(podUid);
   }
 
   /** Returns the cached cluster, with the last written status if the cache is older than that write. */
-  latest(key: string, cluster: TypedCluster): TypedCluster {
-    const written = this.#statuses.get(key);
+  latest(cluster: TypedCluster): TypedCluster {
+    const written = this.#written;
     const { uid, resourceVersion = '' } = cluster.metadata;
     if (written === undefined) {
       return cluster;
@@ -51,26 +50,16 @@ export class UncachedWrites {
   }
 
   /** Returns the cached Pods, and marks a Pod as deleting if its deletion was accepted. */
-  withRemovals<P extends Pick<ObservedPod, 'uid' | 'deleting'>>(
-    key: string,
-    pods: readonly P[],
-  ): readonly P[] {
-    const removed = this.#removedPods.get(key);
-    if (removed === undefined) {
-      return pods;
-    }
+  withRemovals<P extends Pick<ObservedPod, 'uid' | 'deleting'>>(pods: readonly P[]): readonly P[] {
+    const removed = this.#removedPods;
     for (const uid of removed) {
       if (!pods.some((pod) => pod.uid === uid && !pod.deleting)) {
         removed.delete(uid);
       }
     }
-    return pods.map((pod) => (removed.has(pod.uid) ? { ...pod, deleting: true } : pod));
-  }
-
-  /** Removes the entries of a deleted cluster. */
-  forget(cluster: string): void {
-    this.#statuses.delete(cluster);
-    this.#removedPods.delete(cluster);
+    return removed.size === 0
+      ? pods
+      : pods.map((pod) => (removed.has(pod.uid) ? { ...pod, deleting: true } : pod));
   }
 }
 

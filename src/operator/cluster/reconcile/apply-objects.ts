@@ -90,15 +90,15 @@ async function applyOne(
   object: AppliedObject,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const { observed, applied } = context;
+  const { observed, state } = context;
   const live = observed.markOf(object);
-  if (live !== undefined && applied.wasEdited(observed.key, object, live)) {
+  if (live !== undefined && state.applied.wasEdited(object, live)) {
     const end = await waitIfClusterDeleting(context, signal);
     if (end.kind !== 'continue') {
       return end;
     }
   }
-  const outcome = await applied.apply(observed.key, object, live, signal);
+  const outcome = await state.applied.apply(object, live, signal);
   if (outcome.kind === 'done') {
     return CONTINUE;
   }

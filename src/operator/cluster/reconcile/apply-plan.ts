@@ -3,7 +3,6 @@
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { memberLabelsOf } from '../../../resources/pod-template.ts';
 import { resolveSpec, specForVersion } from '../../../resources/resolve-spec.ts';
-import type { ConnectionReconciler } from '../../connection/connection-reconciler.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
@@ -23,7 +22,6 @@ import {
 } from './reconcile-certificates.ts';
 import {
   type ClusterAuthOutcome,
-  type ReconcileAuthDeps,
   reconcileClusterAuth,
   reconcileConnections,
 } from './reconcile-client-access.ts';
@@ -52,8 +50,6 @@ export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 
   readonly upgrades: UpgradeTurns;
   readonly settings: ResourceSettings;
   readonly certificates: ReconcileCertificatesDeps;
-  readonly auth: ReconcileAuthDeps;
-  readonly connections: ConnectionReconciler;
 };
 
 export type ClusterPlanOutcome = StepsOutcome & {
@@ -61,8 +57,6 @@ export type ClusterPlanOutcome = StepsOutcome & {
   readonly tls?: ClusterTlsOutcome | undefined;
   readonly auth?: ClusterAuthOutcome;
   readonly upgrade?: UpgradeDecision;
-  /** When the connection Secrets are due for a check. */
-  readonly connectionsAgainAtMs?: number | undefined;
 };
 
 /**
@@ -140,11 +134,11 @@ export async function applyClusterPlan(
   const recorded = await runSteps([['applied-indexes', recordAppliedIndexes]], context, signal);
   const checked = await runSteps([['volume-check', checkNewVolume]], context, signal);
   const spread = await runSteps([['common-metadata', spreadCommonMetadata]], context, signal);
-  const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
-  const { end, againAtMs } = await reconcileConnections(deps, context, { tls, auth }, signal);
+  const auth = await reconcileClusterAuth(deps, observed, version, signal);
+  const end = await reconcileConnections(deps, context, { tls, auth }, signal);
 
   const stopped = [result, recorded, { step: 'connection-secrets', end }, spread].find(
     (each) => each.end.kind !== 'continue',
   );
-  return { tls, auth, upgrade, connectionsAgainAtMs: againAtMs, ...(stopped ?? checked) };
+  return { tls, auth, upgrade, ...(stopped ?? checked) };
 }

@@ -1,5 +1,6 @@
 /** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
 
+import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { certificateUsersOf } from '../../../cluster/desired-leaves.ts';
@@ -34,13 +35,13 @@ export type ReconcileCertificatesDeps = {
   readonly clusterDomain: string;
   /** The names for the suggested command that grants the operator access to Secrets. */
   readonly secretsAccess: SecretsAccess | undefined;
+  readonly requeueAt: RequeueAt;
 };
 
 export type ClusterTlsOutcome = {
   readonly result: TlsResult;
   /** The TLS settings for new Pods. Undefined if their certificates are not available. */
   readonly resolved: ResolvedTls | 'plain' | undefined;
-  readonly againAtMs: number | undefined;
 };
 
 /** Changing the value of this annotation requests a new CA. */
@@ -62,14 +63,14 @@ export async function reconcileClusterCertificates(
     mayAuthBeOn: mayAuthBeOn(observed),
   });
   if (needsNoCertificates(plan)) {
-    return { result: resultOf(plan), resolved: 'plain', againAtMs: undefined };
+    return { result: resultOf(plan), resolved: 'plain' };
   }
   const request = certificatesOf(deps, observed, version);
   const outcome = await reconcileSecrets(deps, observed, plan, request, signal);
-  const { againAtMs } = outcome;
-  return plan.isForClients && againAtMs !== undefined
-    ? { ...outcome, againAtMs: Math.min(switchDeadlineMs, againAtMs) }
-    : outcome;
+  if (plan.isForClients && outcome.resolved !== undefined) {
+    deps.requeueAt(switchDeadlineMs);
+  }
+  return outcome;
 }
 
 /**
@@ -102,15 +103,15 @@ async function reconcileSecrets(
   if (reconciled.kind !== 'kept') {
     const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
     // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
-    const expiries = deps.reconciler.expiriesOf(observed.key);
-    return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined, againAtMs: undefined };
+    const expiries = deps.reconciler.expiries();
+    return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined };
   }
-  await deps.identities.setAuthority(observed.key, reconciled);
-  const { expiries, problem, againAtMs } = reconciled;
+  await deps.identities.setAuthority(reconciled);
+  deps.requeueAt(reconciled.againAtMs);
+  const { expiries, problem } = reconciled;
   return {
     result: { ...resultOf(plan), problem, rotation: rotationOf(reconciled), expiries },
     resolved: resolveTls(plan, reconciled),
-    againAtMs,
   };
 }
 

@@ -1,5 +1,6 @@
 /** Reconciles how clients get access: etcd's authentication, and the connection Secrets. */
 
+import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { clusterIdOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
@@ -12,19 +13,12 @@ import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, type TlsMode } from '../../../resources/tls-mode.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
-import type {
-  AuthMember,
-  AuthOutcome,
-  AuthReconcileRequest,
-  AuthReconciler,
-} from '../../auth/auth-reconciler.ts';
-import type {
-  ConnectionReconciler,
-  ConnectionSecretsRequest,
-} from '../../connection/connection-reconciler.ts';
+import type { AuthMember, AuthOutcome, AuthReconcileRequest } from '../../auth/auth-reconciler.ts';
+import type { ConnectionSecretsRequest } from '../../connection/connection-reconciler.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { AuthResult } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
+import type { ClusterState } from './cluster-state.ts';
 import {
   type ClusterTlsOutcome,
   certificateProblem,
@@ -38,8 +32,9 @@ import {
 } from './run-reconcile-steps.ts';
 
 export type ReconcileAuthDeps = {
-  readonly reconciler: AuthReconciler;
-  readonly certificates: Pick<ReconcileCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
+  readonly state: Pick<ClusterState, 'auth' | 'identities'>;
+  readonly requeueAt: RequeueAt;
+  readonly certificates: Pick<ReconcileCertificatesDeps, 'clusterDomain' | 'secretsAccess'>;
 };
 
 export type ClusterAuthOutcome = {
@@ -47,7 +42,6 @@ export type ClusterAuthOutcome = {
   readonly result: AuthResult | undefined;
   /** The changes that this reconcile made. */
   readonly changes: readonly AuthChange[];
-  readonly againAtMs: number | undefined;
 };
 
 /** Reconciles authentication. Contacts no member if authentication is disabled and should stay disabled. */
@@ -58,24 +52,24 @@ export async function reconcileClusterAuth(
   signal: AbortSignal,
 ): Promise<ClusterAuthOutcome> {
   if (!isAuthDesired(observed) && !mayAuthBeOn(observed)) {
-    return { result: { kind: 'off' }, changes: [], againAtMs: undefined };
+    return { result: { kind: 'off' }, changes: [] };
   }
   const clusterId = clusterIdOf(observed);
   const members = membersToQuery(deps, observed);
   // The users and roles belong to the source of a migration until its last member is removed.
   if (clusterId === undefined || members.length === 0 || isMigrating(observed)) {
-    return { result: undefined, changes: [], againAtMs: undefined };
+    return { result: undefined, changes: [] };
   }
   if (isAuthDesired(observed) && !isAuthAnnounced(observed)) {
     // First let the status show that authentication is being enabled. If this operator is replaced after enabling it,
     // the next operator then knows that authentication may be on.
-    return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
+    deps.requeueAt(observed.nowMs);
+    return { result: { kind: 'held' }, changes: [] };
   }
 
-  const { key, namespace, name, uid: ownerUid } = observed;
+  const { namespace, name, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
   const request: AuthReconcileRequest = {
-    key,
     namespace,
     names,
     clusterId,
@@ -84,11 +78,12 @@ export async function reconcileClusterAuth(
     mayEnable: mayEnable(observed),
     metadataOf: (secret) =>
       objectMetadata({ names, namespace, ownerUid, version, spec: observed.cluster.spec }, secret),
-    identity: () => deps.certificates.identities.asRoot(key),
+    identity: () => deps.state.identities.asRoot(),
   };
 
-  const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(request, signal);
-  return { result: resultOf(deps, observed, outcome), changes, againAtMs };
+  const { outcome, changes, againAtMs } = await deps.state.auth.reconcile(request, signal);
+  deps.requeueAt(againAtMs);
+  return { result: resultOf(deps, observed, outcome), changes };
 }
 
 /** Returns whether all agents use their certificates. After authentication is enabled, they have no other access. */
@@ -137,7 +132,8 @@ function resultOf(
 }
 
 type ReconcileConnectionsDeps = {
-  readonly connections: ConnectionReconciler;
+  readonly state: Pick<ClusterState, 'connections'>;
+  readonly requeueAt: RequeueAt;
   readonly certificates: Pick<ReconcileCertificatesDeps, 'clusterDomain' | 'secretsAccess'>;
 };
 
@@ -145,21 +141,25 @@ type EarlierOutcomes = { readonly tls: ClusterTlsOutcome; readonly auth: Cluster
 
 /** Reconciles the connection Secrets, after the certificates and the passwords that they contain. */
 export async function reconcileConnections(
-  { connections, certificates: { clusterDomain, secretsAccess } }: ReconcileConnectionsDeps,
+  {
+    state: { connections },
+    requeueAt,
+    certificates: { clusterDomain, secretsAccess },
+  }: ReconcileConnectionsDeps,
   { observed, resolved, plan }: Pick<ReconcileContext, 'observed' | 'resolved' | 'plan'>,
   { tls, auth }: EarlierOutcomes,
   signal: AbortSignal,
-): Promise<{ readonly end: ReconcileStepResult; readonly againAtMs?: number }> {
-  const { key, namespace, uid, statefulSet } = observed;
+): Promise<ReconcileStepResult> {
+  const { namespace, uid, statefulSet } = observed;
   const { security, connectionSecret } = resolved.spec;
   // A cluster that has had certificates may have a connection Secret, which must follow the switch to plain text.
   const usesSecrets = resolved.tls !== undefined || observed.pods.some((pod) => !isPlain(pod.tls));
   if (statefulSet === undefined || (!usesSecrets && connectionSecret === undefined)) {
-    return { end: CONTINUE };
+    return CONTINUE;
   }
 
   if (auth.changes.length > 0) {
-    connections.forget(key);
+    connections.invalidate();
   }
   const request: ConnectionSecretsRequest = {
     names: resolved.names,
@@ -174,14 +174,15 @@ export async function reconcileConnections(
   };
   const certificates = [resolved.tls?.trust.client, tls.result.expiries];
 
-  const outcome = await connections.reconcile(key, request, certificates, signal);
+  const outcome = await connections.reconcile(request, certificates, signal);
   switch (outcome.kind) {
     case 'written':
-      return { end: CONTINUE, againAtMs: outcome.againAtMs };
+      requeueAt(outcome.againAtMs);
+      return CONTINUE;
     case 'failed':
-      return { end: { kind: 'failed', why: `the connection Secrets: ${outcome.why}` } };
+      return { kind: 'failed', why: `the connection Secrets: ${outcome.why}` };
     default:
-      return { end: blockedBy(certificateProblem(outcome, namespace, secretsAccess)) };
+      return blockedBy(certificateProblem(outcome, namespace, secretsAccess));
   }
 }
 

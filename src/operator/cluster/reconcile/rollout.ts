@@ -37,10 +37,10 @@ export async function checkBeforeStopping(
   pod: ObservedPod,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult | undefined> {
-  const { observed, agents } = context;
+  const { observed, state } = context;
   const others = pod.ready ? observed.pods.filter(({ uid, ready }) => ready && uid !== pod.uid) : [];
   const pair = findUnconnectedPair(
-    await Promise.all(others.map(({ uid }) => agents.links(observed.key, uid, signal))),
+    await Promise.all(others.map(({ uid }) => state.agents.links(uid, signal))),
   );
   if (pair !== undefined) {
     const message = `Waiting for ${pair} to connect to each other before ${pod.name} is replaced. DNS caches can keep old addresses for 30 s. If the wait is longer, check the network between these Pods.`;
@@ -53,21 +53,21 @@ export async function checkBeforeStopping(
  * Returns whether the observation is too old to take a member down: this reconcile has changed the template, or a Pod
  * has left meanwhile, as in a drain. The next reconcile then decides.
  */
-export function isStale({ observed, applied }: ReconcileContext): boolean {
+export function isStale({ observed, state }: ReconcileContext): boolean {
   const set = keyOfSet(observed.name);
-  return applied.isAheadOf(observed.key, set, observed.markOf(set)) || observed.hasPodLeft();
+  return state.applied.isAheadOf(set, observed.markOf(set)) || observed.hasPodLeft();
 }
 
 /** Deletes a Pod, and makes later reconciles see it as terminating even if the cache does not show that yet. */
 export async function deleteMemberPod(
-  { observed, writer, uncachedWrites }: Pick<ReconcileContext, 'observed' | 'writer' | 'uncachedWrites'>,
+  { observed, writer, state }: Pick<ReconcileContext, 'observed' | 'writer' | 'state'>,
   { name, uid }: ObservedPod,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
   // The UID precondition protects a newer Pod with the same name.
   const outcome = await writer.remove(POD, { namespace: observed.namespace, name }, { uid }, signal);
   if (outcome.kind === 'done') {
-    uncachedWrites.recordRemoval(observed.key, uid);
+    state.uncachedWrites.recordRemoval(uid);
   }
   return unlessChanged(`the deletion of Pod ${name}`, outcome);
 }

@@ -1,5 +1,6 @@
 /** The steps that apply a plan, and their possible results. */
 
+import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import {
   type Failure,
   failureText,
@@ -17,12 +18,10 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
-import type { AppliedObjects } from '../../objects/applied-objects.ts';
 import type { CronSpread } from '../../objects/cron-spread.ts';
-import type { AgentStatusPoller } from '../observe/agent-status-poller.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { UncachedWrites } from '../observe/track-uncached-writes.ts';
 import type { Announce, ClusterPlan } from '../plan/cluster-plan.ts';
+import type { ClusterState } from './cluster-state.ts';
 import type { UpgradeDecision } from './upgrade-turns.ts';
 
 export type ReconcileStepResult =
@@ -45,15 +44,14 @@ export type StepContext = {
   readonly writer: ObjectWriter;
   readonly records: RecordClient;
   readonly announce: Announce;
+  readonly requeueAt: RequeueAt;
 };
 
 /** The input of the steps that apply a plan. */
 export type ReconcileContext = StepContext & {
   readonly plan: ClusterPlan;
   readonly resolved: ResolvedSpec;
-  readonly agents: Pick<AgentStatusPoller, 'links'>;
-  readonly applied: AppliedObjects;
-  readonly uncachedWrites: UncachedWrites;
+  readonly state: ClusterState;
   readonly upgrade: UpgradeDecision;
   readonly defragSpread: Pick<CronSpread, 'lineOf'>;
 };

@@ -23,10 +23,10 @@ import {
 const FIELD_MANAGER = 'quorate-metadata';
 
 export const spreadCommonMetadata: ReconcileStep = async (context, signal) => {
-  const { observed, resolved, applied } = context;
+  const { observed, resolved, state } = context;
   const { commonMetadata } = resolved.spec;
   const content = [commonMetadata, observed.claims.map(({ uid }) => uid)];
-  if (commonMetadata === undefined || applied.isDone(observed.key, FIELD_MANAGER, content)) {
+  if (commonMetadata === undefined || state.applied.isDone(FIELD_MANAGER, content)) {
     return CONTINUE;
   }
 
@@ -37,7 +37,7 @@ export const spreadCommonMetadata: ReconcileStep = async (context, signal) => {
   ];
   const end = await runForEach(objects, ([type, name]) => addMetadata(context, type, name, signal));
   if (end.kind === 'continue') {
-    applied.markDone(observed.key, FIELD_MANAGER, content);
+    state.applied.markDone(FIELD_MANAGER, content);
   }
   return end;
 };

@@ -1,6 +1,7 @@
 /** Reports the state of one cluster through its status, Events and metrics. */
 
 import type { EventRecorder } from '../../../adapters/controller-runtime/events/event-recorder.ts';
+import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import type { CustomObject } from '../../../api/custom-resource-kinds.ts';
@@ -9,6 +10,7 @@ import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import type { EtcdCluster } from '../../../api/types/etcd-cluster.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
 import { selectorTextOf } from '../../../resources/labels.ts';
+import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
 import type { Expiry } from '../../tls/certificate-reconcile-types.ts';
@@ -46,14 +48,12 @@ export type ClusterReportDeps = {
   readonly writer: Pick<ObjectWriter, 'applyStatus'>;
   readonly events: EventRecorder;
   readonly metrics: ClusterMetrics;
-  readonly uncachedWrites: UncachedWrites;
-  readonly clusterDomain: string;
+  readonly state: { readonly uncachedWrites: UncachedWrites };
+  readonly settings: Pick<ResourceSettings, 'clusterDomain'>;
+  readonly requeueAt: RequeueAt;
 };
 
-/** `againAfterMs` is the delay until a deferred status update is due, or undefined if the status is up to date. */
-type Reported =
-  | { readonly kind: 'reported'; readonly againAfterMs: number | undefined }
-  | { readonly kind: 'failed'; readonly why: string };
+type Reported = { readonly kind: 'reported' } | { readonly kind: 'failed'; readonly why: string };
 
 /** Writes the status if it has changed. Events are recorded only after the write has succeeded. */
 export async function reportClusterState(
@@ -62,19 +62,21 @@ export async function reportClusterState(
   reconciled: Reconciled,
   signal: AbortSignal,
 ): Promise<Reported> {
-  const { key, name, namespace, uid } = observed;
+  const { name, namespace, uid } = observed;
+  const { uncachedWrites } = deps.state;
   const findings = evaluateAllConditions(observed, reconciled);
   const status = clusterStatus(observed, reconciled, findings, {
-    clusterDomain: deps.clusterDomain,
+    clusterDomain: deps.settings.clusterDomain,
     selector: selectorTextOf(name),
     clientPort: PORTS.client,
   });
   updateMetrics(deps, observed, reconciled, status);
 
   const before = observed.cluster.status;
-  const change = statusChange(before, status, observed.nowMs, deps.uncachedWrites.statusWrittenMs(key));
+  const change = statusChange(before, status, observed.nowMs, uncachedWrites.statusWrittenMs());
   if (change.kind !== 'write') {
-    return { kind: 'reported', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
+    deps.requeueAt(change.kind === 'later' ? observed.nowMs + change.afterMs : undefined);
+    return { kind: 'reported' };
   }
 
   const { apiVersion, kind } = observed.cluster;
@@ -89,9 +91,9 @@ export async function reportClusterState(
     return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
   }
 
-  deps.uncachedWrites.recordStatus(key, outcome.value, change.status, observed.nowMs);
+  uncachedWrites.recordStatus(outcome.value, change.status, observed.nowMs);
   recordEvents(deps, observed, clusterEvents(before, change.status));
-  return { kind: 'reported', againAfterMs: undefined };
+  return { kind: 'reported' };
 }
 
 function updateMetrics(

@@ -19,7 +19,6 @@ import { claimLoopbackAddresses, type LoopbackAddresses } from '../../../support
 import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
 
 const PORT = 2382;
-const CLUSTER = 'ns/demo';
 
 type Followed = {
   readonly watch: AgentStatusPoller;
@@ -44,8 +43,7 @@ async function follow(t: TestContext): Promise<Followed> {
   const clock = aManualClock();
   const notifications = new EventTarget();
   let changes = 0;
-  const onChange = (cluster: string): void => {
-    assert.equal(cluster, CLUSTER);
+  const onChange = (): void => {
     changes += 1;
     notifications.dispatchEvent(new Event('change'));
   };
@@ -80,7 +78,7 @@ async function follow(t: TestContext): Promise<Followed> {
       }
     },
     lastReport: () => {
-      const report = watch.reportOf(CLUSTER, pod.uid);
+      const report = watch.reportOf(pod.uid);
       return report?.kind === 'heard' ? { etag: report.status.etag, reachable: report.reachable } : undefined;
     },
   };
@@ -119,9 +117,9 @@ describe('a polled agent', () => {
   it('triggers a change with its first report and with each new report', async (t) => {
     const followed = await follow(t);
     const agent = await startAgent(followed, statusWith('e1'));
-    assert.equal(followed.watch.reportOf(CLUSTER, 'pod-0'), undefined, 'the agent is not polled yet');
-    followed.watch.follow(CLUSTER, [followed.pod]);
-    assert.equal(followed.watch.reportOf(CLUSTER, 'pod-0')?.kind, 'never');
+    assert.equal(followed.watch.reportOf('pod-0'), undefined, 'the agent is not polled yet');
+    followed.watch.follow([followed.pod]);
+    assert.equal(followed.watch.reportOf('pod-0')?.kind, 'never');
     await followed.until(() => followed.lastReport()?.etag === 'e1');
     agent.show(statusWith('e2'));
     await followed.until(() => followed.lastReport()?.etag === 'e2');
@@ -131,7 +129,7 @@ describe('a polled agent', () => {
   it('triggers no change with an identical report, but refreshes the report time', async (t) => {
     const followed = await follow(t);
     const agent = await startAgent(followed, statusWith('e1'));
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await followed.until(() => followed.lastReport() !== undefined);
     const changes = followed.changes();
     const askedBefore = agent.requestCount();
@@ -140,7 +138,7 @@ describe('a polled agent', () => {
       agent.confirm();
       await sendRequests(followed.pod.address, 1);
     }
-    const report = followed.watch.reportOf(CLUSTER, 'pod-0');
+    const report = followed.watch.reportOf('pod-0');
     assert.ok(report?.kind === 'heard');
     assert.equal(report.reportedAtMs, followed.clock.nowMs());
     assert.equal(followed.changes(), changes, 'an identical report must not trigger a reconcile');
@@ -150,7 +148,7 @@ describe('a polled agent', () => {
     const followed = await follow(t);
     const first = statusWith('e1');
     const agent = await startAgent(followed, first);
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     for (const etag of ['e1', 'e2', 'e3']) {
       agent.show(statusWith(etag));
       await followed.until(() => followed.lastReport()?.etag === etag);
@@ -159,7 +157,7 @@ describe('a polled agent', () => {
     agent.show(statusWith('e3', { etcd: { ...first.etcd, raftIndex: '777' } }));
     agent.confirm();
     await agent.nextRequest();
-    const report = followed.watch.reportOf(CLUSTER, 'pod-0');
+    const report = followed.watch.reportOf('pod-0');
     assert.deepEqual(
       [report?.kind === 'heard' && report.status.etcd.raftIndex, followed.changes()],
       ['777', 3],
@@ -173,7 +171,7 @@ describe('a polled agent', () => {
       asked += 1;
       response.end(JSON.stringify(statusWith('e1')));
     });
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await followed.until(() => followed.lastReport() !== undefined);
     const before = asked;
     await sendRequests(followed.pod.address, 100);
@@ -183,7 +181,7 @@ describe('a polled agent', () => {
   it('keeps its last report when it stops responding, and triggers a change when it responds again', async (t) => {
     const followed = await follow(t);
     const agent = await startAgent(followed, statusWith('e1'));
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await followed.until(() => followed.lastReport()?.reachable === true);
     await agent.stopListening();
     await followed.until(() => followed.lastReport()?.reachable === false);
@@ -196,7 +194,7 @@ describe('a polled agent', () => {
   it('is ignored if its address now belongs to another Pod', async (t) => {
     const followed = await follow(t);
     const agent = await startAgent(followed, statusWith('e1'));
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await followed.until(() => followed.lastReport() !== undefined);
     agent.show(statusWith('e2', { podUid: 'another' }));
     await followed.until(() => followed.lastReport()?.reachable === false);
@@ -222,9 +220,9 @@ describe('a polled agent', () => {
           asked.resolve();
         }
       });
-      followed.watch.follow(CLUSTER, [followed.pod]);
+      followed.watch.follow([followed.pod]);
       await asked.promise;
-      assert.equal(followed.watch.reportOf(CLUSTER, 'pod-0')?.kind, 'never');
+      assert.equal(followed.watch.reportOf('pod-0')?.kind, 'never');
       assert.equal(followed.changes(), 0);
     });
   }
@@ -232,9 +230,9 @@ describe('a polled agent', () => {
   it('triggers a change if its first response times out', async (t) => {
     const followed = await follow(t);
     const since = followed.clock.nowMs();
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await followed.until(() => followed.changes() === 1);
-    const report = followed.watch.reportOf(CLUSTER, 'pod-0');
+    const report = followed.watch.reportOf('pod-0');
     assert.deepEqual(report, { kind: 'never', polledSinceMs: since });
   });
 });
@@ -248,27 +246,27 @@ describe('the set of polled Pods', () => {
       pods.map(({ address, uid }) => voices.open(address, statusWith('e1', { podUid: uid }))),
     );
     assert.ok(first !== undefined && second !== undefined);
-    watch.follow(CLUSTER, pods);
-    await followed.until(() => pods.every(({ uid }) => watch.reportOf(CLUSTER, uid)?.kind === 'heard'));
-    watch.follow(CLUSTER, pods.slice(0, 1));
-    assert.equal(watch.reportOf(CLUSTER, 'pod-1'), undefined);
+    watch.follow(pods);
+    await followed.until(() => pods.every(({ uid }) => watch.reportOf(uid)?.kind === 'heard'));
+    watch.follow(pods.slice(0, 1));
+    assert.equal(watch.reportOf('pod-1'), undefined);
     const asked = second.requestCount();
     second.show(statusWith('e2', { podUid: 'pod-1' }));
     first.show(statusWith('e2'));
     await followed.until(() => followed.lastReport()?.etag === 'e2');
     assert.equal(second.requestCount(), asked);
-    watch.follow(CLUSTER, []);
-    assert.equal(watch.reportOf(CLUSTER, 'pod-0'), undefined);
+    watch.follow([]);
+    assert.equal(watch.reportOf('pod-0'), undefined);
   });
 
   it('drops the report of a Pod whose address changed, until the agent responds at the new address', async (t) => {
     const followed = await follow(t);
     const { watch, voices, addresses, pod } = followed;
     await startAgent(followed, statusWith('e1'));
-    watch.follow(CLUSTER, [pod]);
+    watch.follow([pod]);
     await followed.until(() => followed.lastReport() !== undefined);
-    watch.follow(CLUSTER, [{ ...pod, address: addresses.of(1) }]);
-    assert.equal(watch.reportOf(CLUSTER, 'pod-0')?.kind, 'never');
+    watch.follow([{ ...pod, address: addresses.of(1) }]);
+    assert.equal(watch.reportOf('pod-0')?.kind, 'never');
     await voices.open(addresses.of(1), statusWith('e7'));
     await followed.until(() => followed.lastReport()?.etag === 'e7');
   });
@@ -276,17 +274,17 @@ describe('the set of polled Pods', () => {
   it('may include an IPv6 address', { skip: NO_IPV6_LOOPBACK }, async (t) => {
     const followed = await follow(t);
     await followed.voices.open('::1', statusWith('e6'));
-    followed.watch.follow(CLUSTER, [{ ...followed.pod, address: '::1' }]);
+    followed.watch.follow([{ ...followed.pod, address: '::1' }]);
     await followed.until(() => followed.lastReport()?.etag === 'e6');
   });
 
   it('keeps its open requests if the same Pods are passed again', async (t) => {
     const followed = await follow(t);
     const agent = await startAgent(followed, statusWith('e1'));
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await followed.until(() => followed.lastReport() !== undefined);
     const asked = agent.requestCount();
-    followed.watch.follow(CLUSTER, [followed.pod]);
+    followed.watch.follow([followed.pod]);
     await sendRequests(followed.pod.address, 3);
     assert.ok(agent.requestCount() - asked <= 4, 'no second request is open');
     assert.equal(followed.lastReport()?.etag, 'e1');

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { observeCluster } from '../../../../src/operator/cluster/observe/observe-cluster.ts';
-import { UncachedWrites } from '../../../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { CONFIG_MAP } from '../../../../src/resources/kubernetes-resource-kinds.ts';
 import { ownerReferenceOf } from '../../../../src/resources/object-metadata.ts';
 import { aManualClock } from '../../../support/manual-clock.ts';
@@ -23,11 +22,8 @@ function recordOf(ownerUid: string | undefined): unknown {
   );
   const deps = {
     views: viewsOf([{ ...world, children }]),
-    agents: { reportOf: () => undefined },
+    states: { get: () => undefined },
     clock: aManualClock(Date.parse('2026-01-02T03:14:05Z')),
-    applied: { isAheadOf: () => false },
-    uncachedWrites: new UncachedWrites(),
-    warnings: { of: () => undefined },
   };
   return observeCluster(deps, 'shop/demo')?.record.kind;
 }

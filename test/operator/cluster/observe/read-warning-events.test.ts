@@ -9,7 +9,6 @@ import { type AnObservedCluster, anObservedCluster } from '../../../support/obse
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 import { pagedList } from '../../../support/paged-list.ts';
 
-const KEY = 'ns/demo';
 const START_MS = Date.parse('2026-01-02T03:04:05Z');
 const SET = { uid: 'set-1', name: 'StatefulSet demo' };
 const POD = { uid: 'pod-1', name: 'demo-1' };
@@ -62,9 +61,8 @@ function setUp(recorded: readonly FakeEvent[]) {
   const warnings = new Warnings(events, events.clock);
   return {
     events,
-    warnings,
-    lookUp: (stuck = [SET]) => warnings.lookUp(KEY, 'ns', stuck, signal),
-    reasonOf: (uid = SET.uid) => warnings.of(KEY, uid)?.reason,
+    lookUp: async (stuck = [SET]) => ({ againAfterMs: await warnings.lookUp('ns', stuck, signal) }),
+    reasonOf: (uid = SET.uid) => warnings.of(uid)?.reason,
   };
 }
 
@@ -73,8 +71,8 @@ describe('the warning about a stuck object', () => {
     const event = { metadata: { name: 'a' }, type: 'Warning', reason: 'FailedCreate', message: 'quota' };
     const list = pagedList([{ ...event, lastTimestamp: new Date(START_MS).toISOString() }]);
     const warnings = new Warnings({ list }, aManualClock(START_MS));
-    await warnings.lookUp(KEY, 'ns', [SET], signal);
-    assert.equal(warnings.of(KEY, SET.uid)?.reason, 'FailedCreate');
+    await warnings.lookUp('ns', [SET], signal);
+    assert.equal(warnings.of(SET.uid)?.reason, 'FailedCreate');
   });
 
   it('is not looked up if no object is stuck', async () => {
@@ -180,13 +178,10 @@ describe('the warning about a stuck object', () => {
     assert.equal(reasonOf(), undefined);
   });
 
-  it('is forgotten when nothing is stuck, and when the cluster is deleted', async () => {
-    const { lookUp, reasonOf, warnings } = setUp([{ reason: 'FailedCreate' }]);
+  it('is forgotten when nothing is stuck', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate' }]);
     await lookUp();
     await lookUp([]);
-    assert.equal(reasonOf(), undefined);
-    await lookUp();
-    warnings.forget(KEY);
     assert.equal(reasonOf(), undefined);
   });
 

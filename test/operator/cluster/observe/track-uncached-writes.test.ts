@@ -4,7 +4,6 @@ import type { EtcdClusterStatus } from '../../../../src/api/types/cluster-status
 import type { EtcdCluster } from '../../../../src/api/types/etcd-cluster.ts';
 import { UncachedWrites } from '../../../../src/operator/cluster/observe/track-uncached-writes.ts';
 
-const KEY = 'ns/demo';
 const WRITTEN_AT_MS = Date.parse('2026-01-02T03:04:05Z');
 
 function aCluster(resourceVersion: string, status?: EtcdClusterStatus, uid = 'uid-1'): EtcdCluster {
@@ -23,50 +22,47 @@ function written(
   status: EtcdClusterStatus,
   uid = 'uid-1',
 ): void {
-  own.recordStatus(KEY, { metadata: { name: 'demo', uid, resourceVersion } }, status, WRITTEN_AT_MS);
+  own.recordStatus({ metadata: { name: 'demo', uid, resourceVersion } }, status, WRITTEN_AT_MS);
 }
 
 describe('a written status', () => {
   it('replaces the status of an older cached object, but not of a newer one', () => {
     const own = new UncachedWrites();
     written(own, '20', { phase: 'Running' });
-    assert.equal(own.latest(KEY, aCluster('9', { phase: 'Creating' })).status?.phase, 'Running');
-    assert.equal(own.latest(KEY, aCluster('20', { phase: 'Running' })).status?.phase, 'Running');
+    assert.equal(own.latest(aCluster('9', { phase: 'Creating' })).status?.phase, 'Running');
+    assert.equal(own.latest(aCluster('20', { phase: 'Running' })).status?.phase, 'Running');
   });
 
   it('leaves the cached spec and metadata unchanged', () => {
     const own = new UncachedWrites();
     written(own, '20', { phase: 'Running' });
-    const { metadata, spec } = own.latest(KEY, { ...aCluster('9'), spec: { size: 5 } });
+    const { metadata, spec } = own.latest({ ...aCluster('9'), spec: { size: 5 } });
     assert.deepEqual([metadata.resourceVersion, spec.size], ['9', 5]);
   });
 
   it('does not apply to another cluster with the same name', () => {
     const own = new UncachedWrites();
     written(own, '20', { phase: 'Running' });
-    assert.equal(own.latest(KEY, aCluster('9', undefined, 'uid-2')).status, undefined);
+    assert.equal(own.latest(aCluster('9', undefined, 'uid-2')).status, undefined);
   });
 
   it('is ignored if the resource versions are not numbers and so cannot be compared', () => {
     const own = new UncachedWrites();
     written(own, 'b', { phase: 'Running' });
-    assert.equal(own.latest(KEY, aCluster('a', { phase: 'Creating' })).status?.phase, 'Creating');
+    assert.equal(own.latest(aCluster('a', { phase: 'Creating' })).status?.phase, 'Creating');
   });
 
   it('compares resource versions as numbers of any length', () => {
     const own = new UncachedWrites();
     written(own, '10000000000000000001', { phase: 'Running' });
-    assert.equal(own.latest(KEY, aCluster('10000000000000000000', {})).status?.phase, 'Running');
-    assert.equal(own.latest(KEY, aCluster('10000000000000000002', {})).status?.phase, undefined);
+    assert.equal(own.latest(aCluster('10000000000000000000', {})).status?.phase, 'Running');
+    assert.equal(own.latest(aCluster('10000000000000000002', {})).status?.phase, undefined);
   });
 
-  it('is forgotten with its cluster', () => {
+  it('has the time of the write', () => {
     const own = new UncachedWrites();
     written(own, '20', { phase: 'Running' });
-    assert.equal(own.statusWrittenMs(KEY), WRITTEN_AT_MS);
-    own.forget(KEY);
-    assert.equal(own.latest(KEY, aCluster('9')).status, undefined);
-    assert.equal(own.statusWrittenMs(KEY), undefined);
+    assert.equal(own.statusWrittenMs(), WRITTEN_AT_MS);
   });
 });
 
@@ -75,23 +71,15 @@ describe('a Pod whose deletion was accepted', () => {
 
   it('counts as deleting until the cache shows the deletion, and does not affect other Pods', () => {
     const own = new UncachedWrites();
-    own.recordRemoval(KEY, 'b');
-    assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('b')]), [pod('a'), pod('b', true)]);
-    assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('b', true)]), [pod('a'), pod('b', true)]);
-    assert.deepEqual(own.withRemovals('ns/other', [pod('b')]), [pod('b')]);
+    own.recordRemoval('b');
+    assert.deepEqual(own.withRemovals([pod('a'), pod('b')]), [pod('a'), pod('b', true)]);
+    assert.deepEqual(own.withRemovals([pod('a'), pod('b', true)]), [pod('a'), pod('b', true)]);
   });
 
   it('is forgotten once it is gone, because its replacement has another UID', () => {
     const own = new UncachedWrites();
-    own.recordRemoval(KEY, 'b');
-    assert.deepEqual(own.withRemovals(KEY, [pod('a'), pod('c')]), [pod('a'), pod('c')]);
-    assert.deepEqual(own.withRemovals(KEY, [pod('b')]), [pod('b')], 'the deletion is no longer recorded');
-  });
-
-  it('is forgotten with its cluster', () => {
-    const own = new UncachedWrites();
-    own.recordRemoval(KEY, 'b');
-    own.forget(KEY);
-    assert.deepEqual(own.withRemovals(KEY, [pod('b')]), [pod('b')]);
+    own.recordRemoval('b');
+    assert.deepEqual(own.withRemovals([pod('a'), pod('c')]), [pod('a'), pod('c')]);
+    assert.deepEqual(own.withRemovals([pod('b')]), [pod('b')], 'the deletion is no longer recorded');
   });
 });

@@ -35,8 +35,9 @@ async function anOperator(t: TestContext) {
     identities: new OperatorClientCertificates(common),
     clusterDomain: 'cluster.local',
     secretsAccess: undefined,
+    requeueAt: () => {},
   };
-  t.after(() => deps.identities.forget(KEY));
+  t.after(() => deps.identities.close());
   const around = { key: KEY, namespace: 'default', name: 'demo', uid: 'uid-1' };
   const unused = {
     claimTemplates: undefined,

@@ -50,11 +50,11 @@ async function anOperator(t: TestContext) {
   const nowMs = (): number => Date.now();
   const issuer = { ca: issueCa, leaf: issueLeaf };
   const identities = new OperatorClientCertificates({ secrets: records, issuer, nowMs });
-  t.after(() => identities.forget(KEY));
+  t.after(() => identities.close());
   const current = await issueCa('etcd-ca-test', nowMs(), 86_400_000);
   const nothing = { next: undefined, previous: undefined, provided: undefined };
   const ca = { ...nothing, current, sinceMs: 0, answered: '' };
-  await identities.setAuthority(KEY, { ca, agent: undefined });
+  await identities.setAuthority({ ca, agent: undefined });
   const authReconciler = new AuthReconciler({
     secrets: records,
     nowMs,
@@ -64,9 +64,9 @@ async function anOperator(t: TestContext) {
       return { api: etcd, close: () => {} };
     },
   });
-  const deps: ReconcileAuthDeps = {
-    reconciler: authReconciler,
-    certificates: { identities, clusterDomain: 'cluster.local', secretsAccess: undefined },
+  const deps: Omit<ReconcileAuthDeps, 'requeueAt'> = {
+    state: { auth: authReconciler, identities },
+    certificates: { clusterDomain: 'cluster.local', secretsAccess: undefined },
   };
   const reconcile = async ({
     observed,
@@ -86,7 +86,16 @@ async function anOperator(t: TestContext) {
       markOf: () => undefined,
       hasPodLeft: () => false,
     };
-    const { result, changes, againAtMs } = await reconcileClusterAuth(deps, observation, VERSION, t.signal);
+    let againAtMs: number | undefined;
+    const requeueAt = (atMs: number | undefined): void => {
+      againAtMs = atMs;
+    };
+    const { result, changes } = await reconcileClusterAuth(
+      { ...deps, requeueAt },
+      observation,
+      VERSION,
+      t.signal,
+    );
     events.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));
     const plan = { ...anObservedCluster(3).plan, ...(result === undefined ? {} : { auth: result }) };
     const status = clusterStatus(observed, plan, evaluateAllConditions(observed, plan), SETTINGS);

@@ -15,8 +15,7 @@ it('replaces no Pod if another Pod has left since the plan was made', async (t) 
         hasPodLeft: () => hasLeft,
       },
       plan: { rollout: { kind: 'replace', pod: { name: 'demo-1', uid: 'pod-1' } } },
-      applied: { isAheadOf: () => false },
-      uncachedWrites: new UncachedWrites(),
+      state: { applied: { isAheadOf: () => false }, uncachedWrites: new UncachedWrites() },
       writer: {
         remove: async (_type: unknown, { name }: { name: string }) => {
           removed.push(name);

@@ -5,39 +5,40 @@ import { errorText } from '../../runtime/error-text.ts';
 /** A conflict or a restart of the API server clears within this time. */
 const LASTING_MS = 10_000;
 
-/** Decides when the error of a reconcile belongs in the status. Tenants cannot read the operator's log. */
-export class LastingErrors {
+/** Decides when the error of one object belongs in its status. Tenants cannot read the operator's log. */
+export class LastingError {
   readonly #clock: Pick<Clock, 'nowMs'>;
-  readonly #sinceMs = new Map<string, number>();
+  #sinceMs: number | undefined;
 
   constructor(clock: Pick<Clock, 'nowMs'>) {
     this.#clock = clock;
   }
 
-  /** Records a failed reconcile of the object `key`. Returns a problem once all reconciles have failed for a while. */
-  record(key: string, why: string): Problem<'ObjectRefused'> | undefined {
-    const sinceMs = this.#sinceMs.get(key) ?? this.#clock.nowMs();
-    this.#sinceMs.set(key, sinceMs);
+  /** Records a failed reconcile. Returns a problem once all reconciles have failed for a while. */
+  record(why: string): Problem<'ObjectRefused'> | undefined {
+    this.#sinceMs ??= this.#clock.nowMs();
     const message = `A request keeps failing: ${why.replace(/\.$/, '')}. The operator keeps retrying.`;
-    return this.#clock.nowMs() - sinceMs < LASTING_MS ? undefined : { reason: 'ObjectRefused', message };
+    return this.#clock.nowMs() - this.#sinceMs < LASTING_MS
+      ? undefined
+      : { reason: 'ObjectRefused', message };
   }
 
-  forget(key: string): void {
-    this.#sinceMs.delete(key);
+  /** Records a successful reconcile. */
+  clear(): void {
+    this.#sinceMs = undefined;
   }
 
   /** Waits for a reconcile that fails by throwing, and passes a lasting error to `report`. */
   async watch<T>(
-    key: string,
     reconcile: Promise<T>,
     report: (problem: Problem<'ObjectRefused'>) => Promise<unknown>,
   ): Promise<T> {
     try {
       const result = await reconcile;
-      this.forget(key);
+      this.clear();
       return result;
     } catch (error) {
-      const problem = this.record(key, errorText(error));
+      const problem = this.record(errorText(error));
       if (problem !== undefined) {
         await report(problem);
       }
