@@ -18,7 +18,7 @@ export default {
         'bench/*/run-*-bench.ts!',
         '{bench,test}/**/*-program.ts',
         'test/**/*.test.ts',
-        'test/simulation/**/replay.ts',
+        'test/simulation/**/replay*.ts',
         'test/adapters/volume/permission-probe.ts',
         'test/e2e/applications/node-client.ts',
         'test/scenario/support/agent-in-pod-network.ts',

@@ -46,6 +46,8 @@ make_cgroups() { # the cgroup that node N's kubelet puts its pods under
   fi
   for c in /sys/fs/cgroup/*/; do
     mkdir -p "$c$CGROUP/node$1"
+    # By default, all Pods together would get only as much CPU time as one busy process of the host.
+    [ ! -f "$c$CGROUP/cpu.shares" ] || echo 8192 > "$c$CGROUP/cpu.shares"
     [ -f "${c}cpuset.cpus" ] || continue
     for path in "$c$CGROUP" "$c$CGROUP/node$1"; do
       cat "${c}cpuset.cpus" > "$path/cpuset.cpus"

@@ -81,7 +81,8 @@ const TOOLS: readonly TestTool[] = [
   { name: 'minio', files: 'test/contract/minio.test.ts', ensure: ensureMinio },
   {
     name: LINEARIZABILITY.name,
-    files: 'test/scenario/{histories.test.ts,histories/*,power-cuts.test.ts}',
+    files:
+      'test/{scenario/{histories.test.ts,histories/*,power-cuts.test.ts},e2e/exclusive/campaign.test.ts}',
     ensure: () => ensureOwnGoTool(LINEARIZABILITY),
   },
   {

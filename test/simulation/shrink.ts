@@ -8,19 +8,32 @@ const WORLDS_TRIED = 6;
 type Run = (plan: Plan) => Promise<Outcome>;
 
 /**
- * Returns the shortest schedule found that still violates `invariant`. Removes chunks of faults and then single faults
- * (delta debugging), and tries each result with a few seeds. The returned plan may have another seed.
+ * Returns the shortest schedule found that still violates `invariant`. Tries each shorter schedule with a few seeds, so
+ * the returned plan may have another seed.
  */
 export async function shrinkPlan(plan: Plan, invariant: InvariantName, run: Run): Promise<Plan> {
   let smallest = plan;
-  for (let size = Math.ceil(plan.faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let from = 0; from < smallest.faults.length; ) {
-      const faults = [...smallest.faults.slice(0, from), ...smallest.faults.slice(from + size)];
-      const smaller = await stillBreaks({ ...smallest, faults }, invariant, run);
-      if (smaller === undefined) {
-        from += size;
+  await shrinkList(plan.faults, async (faults) => {
+    const smaller = await stillBreaks({ ...smallest, faults }, invariant, run);
+    smallest = smaller ?? smallest;
+    return smaller !== undefined;
+  });
+  return smallest;
+}
+
+/** Removes chunks of `items` and then single items (delta debugging), as long as the rest still fails. */
+export async function shrinkList<T>(
+  items: readonly T[],
+  stillFails: (rest: readonly T[]) => Promise<boolean>,
+): Promise<readonly T[]> {
+  let smallest = items;
+  for (let size = Math.ceil(items.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let from = 0; from < smallest.length; ) {
+      const rest = smallest.toSpliced(from, size);
+      if (await stillFails(rest)) {
+        smallest = rest;
       } else {
-        smallest = smaller;
+        from += size;
       }
     }
   }

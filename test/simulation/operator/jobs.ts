@@ -10,6 +10,7 @@ import type { DataDir } from '../etcd-log.ts';
 import { indexAt } from '../etcd-state.ts';
 import { createRestoredData } from '../foreign-cluster.ts';
 import { revisionAt } from './connect-agent.ts';
+import { bindClaim } from './member-objects.ts';
 import type { Json } from './object-store.ts';
 import { CLUSTER, type Copy, later, ownedBy, type Stage, sleep, traceLine } from './stage.ts';
 
@@ -56,6 +57,15 @@ async function runJob(stage: Stage, job: Json): Promise<void> {
     (each: Json) => each.name === RESTORE_CONFIG_VARIABLE,
   );
   const exists = (): boolean => store.get('Job', name)?.metadata.uid === uid;
+  if (name.endsWith('-volume-check')) {
+    while (exists() && !bindClaim(stage, name)) {
+      await sleep(stage, 5_000);
+    }
+    await sleep(stage, world.random.between(500, 4_000));
+    const conditions = [{ type: 'Complete', status: 'True' }];
+    store.edit('Job', exists() ? name : '', (draft) => Object.assign(draft, { status: { conditions } }));
+    return;
+  }
   if (config === undefined) {
     await sleep(stage, world.random.between(2_000, 20_000));
     store.applyStatus(

@@ -7,7 +7,7 @@ import { changeApi } from '../kube-api.ts';
 import type { Pod } from '../kube-state.ts';
 import { armSync, deletePod } from '../stateful-set.ts';
 import type { Json } from './object-store.ts';
-import { CLUSTER, FORMATION, later, ownedBy, type Stage } from './stage.ts';
+import { CLUSTER, FORMATION, later, ownedBy, type Stage, warnAbout } from './stage.ts';
 
 const PROBE_MS = 1_000;
 const PROBE_FAILURES_MAX = 3;
@@ -15,8 +15,16 @@ const NODE_GRACE_MS = 40_000;
 /** Represents anything that delays a deletion: a kubelet, foreground deletion, or a mounted PVC. */
 export const IN_USE = 'simulation/in-use';
 
+/** The name of every class, image or node pool that does not exist. */
+const MISSING = 'missing';
+
 export function addressOf({ address }: Pod): string {
   return `10.0.${address >> 8}.${address & 255}`;
+}
+
+/** Returns whether a linearizable read through this Pod's etcd succeeds. */
+export function servesClients({ world }: Stage, { etcd }: Pod): boolean {
+  return etcd.kind === 'serving' && linearizableList(world, etcd.proc) !== undefined;
 }
 
 /** Returns a function that must be called after each step. */
@@ -32,6 +40,7 @@ export function mirrorMembers(stage: Stage): () => void {
   const readyAtMs = new Map<Pod, number>();
   const tick = (): void => {
     syncStatefulSet(stage);
+    syncPodObjects(stage);
     for (const pod of world.kube.pods) {
       syncPod(stage, pod, readyAtMs);
     }
@@ -83,9 +92,28 @@ function revisionOf(set: Json): string {
   return createHash('sha256').update(JSON.stringify(set.spec.template)).digest('hex').slice(0, 8);
 }
 
+/** Releases the Pods of a StatefulSet that is deleted without them, and lets its successor adopt them. */
+function handOverPods(store: Stage['store'], set: Json): boolean {
+  const isReleasing = set?.metadata.finalizers?.includes('orphan') === true;
+  const pods = store.all('Pod').filter(({ metadata }) => 'controller-revision-hash' in metadata.labels);
+  const orphans = pods.filter(({ metadata }) => metadata.ownerReferences.length === 0);
+  for (const { metadata } of isReleasing ? pods : set === undefined ? [] : orphans) {
+    store.edit('Pod', metadata.name, (draft) => {
+      draft.metadata.ownerReferences = isReleasing ? [] : ownedBy(set);
+    });
+  }
+  if (isReleasing) {
+    store.purge('StatefulSet', CLUSTER);
+  }
+  return isReleasing || (set === undefined && orphans.length > 0);
+}
+
 function syncStatefulSet({ world, store }: Stage): void {
   const set = store.get('StatefulSet', CLUSTER);
   const { api } = world.kube;
+  if (handOverPods(store, set)) {
+    return;
+  }
   const isSetDeleting = set === undefined || set.metadata.deletionTimestamp !== undefined;
   const replicas = set?.spec.replicas ?? api.replicas;
   if (isSetDeleting !== api.isSetDeleting || replicas !== api.replicas) {
@@ -112,6 +140,7 @@ function syncPodObjects(stage: Stage): void {
       if (stage.isEphemeral) {
         world.kube.volumes[ordinal] = undefined;
       }
+      releaseClaims(stage);
     }
     if (pod !== null && store.get('Pod', name) === undefined) {
       createPodObject(stage, name, pod.uid);
@@ -122,9 +151,14 @@ function syncPodObjects(stage: Stage): void {
   }
 }
 
-function createPodObject({ store }: Stage, name: string, uid: string): void {
+function createPodObject(stage: Stage, name: string, uid: string): void {
+  const { store } = stage;
   const set = store.get('StatefulSet', CLUSTER);
   if (set === undefined) {
+    return;
+  }
+  if (set.spec.template.spec.priorityClassName === MISSING) {
+    warnAbout(stage, set, 'FailedCreate', 'no PriorityClass with name missing was found');
     return;
   }
   const { labels, annotations } = set.spec.template.metadata;
@@ -137,15 +171,7 @@ function createPodObject({ store }: Stage, name: string, uid: string): void {
     };
     store.create({ kind: 'PersistentVolumeClaim', metadata: claim, spec });
   }
-  store.edit('PersistentVolumeClaim', `data-${name}`, (claim) => {
-    claim.metadata.finalizers = [IN_USE];
-    claim.metadata.annotations = {
-      ...claim.metadata.annotations,
-      'volume.kubernetes.io/storage-provisioner': 'sim',
-    };
-    claim.spec.volumeName = claim.metadata.uid;
-    claim.status = { capacity: claim.spec.resources.requests };
-  });
+  bindClaim(stage, `data-${name}`);
   const metadata = {
     name,
     namespace: CLUSTER,
@@ -157,10 +183,46 @@ function createPodObject({ store }: Stage, name: string, uid: string): void {
     {
       kind: 'Pod',
       metadata: { ...metadata, labels: { ...labels, 'controller-revision-hash': revisionOf(set) } },
-      spec: {},
+      spec: set.spec.template.spec,
     },
     uid,
   );
+}
+
+/** Provisions or expands the volume of a PVC. Returns false if the PVC or its StorageClass does not exist. */
+export function bindClaim(stage: Stage, name: string): boolean {
+  const claim = stage.store.get('PersistentVolumeClaim', name);
+  if (claim?.spec.storageClassName === MISSING) {
+    warnAbout(stage, claim, 'ProvisioningFailed', 'storageclass.storage.k8s.io "missing" not found');
+    return false;
+  }
+  if (claim !== undefined && claim.status?.capacity.storage !== claim.spec.resources.requests.storage) {
+    stage.store.edit('PersistentVolumeClaim', name, (draft) => {
+      draft.metadata.finalizers = name.startsWith('data-') ? [IN_USE] : [];
+      draft.metadata.annotations = {
+        ...draft.metadata.annotations,
+        'volume.kubernetes.io/storage-provisioner': 'sim',
+      };
+      draft.spec.volumeName = draft.metadata.uid;
+      draft.status = { capacity: draft.spec.resources.requests };
+    });
+  }
+  return claim !== undefined;
+}
+
+/** Returns the status of a Pod that cannot start, or undefined if it can. */
+export function stuckStatusOf(stage: Stage, { metadata, spec }: Json): Json {
+  const { image, resources } = spec.containers.find(({ name }: Json) => name === 'etcd');
+  const hasClaim = stage.store.get('PersistentVolumeClaim', `data-${metadata.name}`) !== undefined;
+  const message =
+    (hasClaim && !bindClaim(stage, `data-${metadata.name}`) && 'pod has unbound PersistentVolumeClaims') ||
+    (Number(resources.requests.cpu) > 100 && 'Insufficient cpu') ||
+    (spec.nodeSelector?.pool === MISSING && "no node matches the Pod's node affinity/selector");
+  if (message) {
+    return { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }] };
+  }
+  const waiting = { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` };
+  return image.includes(MISSING) ? { containerStatuses: [{ name: 'etcd', state: { waiting } }] } : undefined;
 }
 
 function releaseClaims({ world, store }: Stage): void {
@@ -185,7 +247,7 @@ function syncPod(stage: Stage, pod: Pod, readyAtMs: Map<Pod, number>): void {
     return;
   }
   if (downSinceMs !== undefined) {
-    if (world.nowMs - downSinceMs > NODE_GRACE_MS && object.status?.conditions[0].status === 'True') {
+    if (world.nowMs - downSinceMs > NODE_GRACE_MS && object.status?.conditions?.[0].status === 'True') {
       store.edit('Pod', name, ({ status }) => Object.assign(status.conditions[0], { status: 'False' }));
     }
     return;
@@ -194,11 +256,7 @@ function syncPod(stage: Stage, pod: Pod, readyAtMs: Map<Pod, number>): void {
     deletePod(world, pod.ordinal);
   }
   const stageOfAgent = pod.agent?.decision?.stage;
-  if (
-    stageOfAgent === 'serving' &&
-    pod.etcd.kind === 'serving' &&
-    linearizableList(world, pod.etcd.proc) !== undefined
-  ) {
+  if (stageOfAgent === 'serving' && servesClients(stage, pod)) {
     readyAtMs.set(pod, world.nowMs);
   }
   const ready =
@@ -211,7 +269,11 @@ function syncPod(stage: Stage, pod: Pod, readyAtMs: Map<Pod, number>): void {
     conditions: ['Ready', 'ContainersReady'].map((type) => ({ type, status: ready ? 'True' : 'False' })),
     containerStatuses: [{ name: 'etcd', ready, state: pod.etcd.kind === 'down' ? {} : { running: {} } }],
   };
-  if (pod.stage !== 'pending' && JSON.stringify(status) !== JSON.stringify(object.status)) {
-    store.edit('Pod', name, (draft) => Object.assign(draft, { status }));
+  const next = stuckStatusOf(stage, object) ?? (pod.stage === 'pending' ? object.status : status);
+  if (JSON.stringify(next) !== JSON.stringify(object.status)) {
+    const nodeName = next.containerStatuses && `node-${pod.node}`;
+    store.edit('Pod', name, (draft) =>
+      Object.assign(draft, { status: next, spec: { ...draft.spec, nodeName } }),
+    );
   }
 }

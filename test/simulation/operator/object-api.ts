@@ -64,17 +64,15 @@ function nextChange(store: ObjectStore, kind: string): Promise<void> {
   });
 }
 
-/**
- * Applies the selectors. Only the name is supported as a field, because the model has no Events that other fields
- * select.
- */
+/** Applies the selectors. The only supported fields are the name, and the UID of the object that an Event is about. */
 function isSelected(
-  { metadata: { name, labels = {} } }: Json,
+  { metadata: { name, labels = {} }, involvedObject }: Json,
   { labelSelector, fieldSelector }: ObjectScope,
 ): boolean {
   const terms = labelSelector?.split(',').map((term) => term.split('=')) ?? [];
   return (
-    (fieldSelector ?? `metadata.name=${name}`) === `metadata.name=${name}` &&
-    terms.every(([key = '', value]) => key in labels && (value ?? labels[key]) === labels[key])
+    [undefined, `metadata.name=${name}`, `involvedObject.uid=${involvedObject?.uid}`].includes(
+      fieldSelector,
+    ) && terms.every(([key = '', value]) => key in labels && (value ?? labels[key]) === labels[key])
   );
 }

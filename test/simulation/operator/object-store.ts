@@ -11,6 +11,7 @@ export type Json = any;
 
 export type Change = { readonly kind: 'added' | 'modified' | 'deleted'; readonly object: Json };
 
+const NODE_PORT_MIN = 30_000;
 const NOT_FOUND: Failure = { kind: 'not-found', message: 'not found' };
 const conflict = (reason = 'Conflict'): Failure => ({ kind: 'conflict', reason, message: reason });
 const invalid = (message: string): Failure => ({ kind: 'refused', status: 422, reason: 'Invalid', message });
@@ -112,6 +113,9 @@ export class ObjectStore {
     if (live.metadata.deletionTimestamp === undefined) {
       this.edit(kind, name, ({ metadata }) => {
         metadata.deletionTimestamp = this.timestamp();
+        if (options.propagation === 'Orphan') {
+          metadata.finalizers = [...(metadata.finalizers ?? []), 'orphan'];
+        }
         metadata.generation &&= metadata.generation + 1;
       });
     }
@@ -149,6 +153,9 @@ export class ObjectStore {
       finalizers.some((each) => !before.metadata.finalizers.includes(each))
     ) {
       return invalid('no finalizer can be added to an object that is being deleted');
+    }
+    if (object.spec?.ports?.some(({ nodePort }: Json) => nodePort < NODE_PORT_MIN)) {
+      return invalid('spec.ports[0].nodePort: provided port is not in the valid range');
     }
     metadata.resourceVersion = before?.metadata.resourceVersion;
     if (isDeepStrictEqual(before, object)) {

@@ -7,7 +7,7 @@ import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
 import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
 import { someSettings } from '../../resources/resolved-spec-fixture.ts';
 import { authClientOf, issuerOf } from './authentication.ts';
-import { addressOf } from './member-objects.ts';
+import { addressOf, servesClients } from './member-objects.ts';
 import { type Connection, objectApiOf } from './object-api.ts';
 import type { Json } from './object-store.ts';
 import { later, type Stage, sleep, traceLine } from './stage.ts';
@@ -116,8 +116,16 @@ async function requestAgentStatus(
 ): Promise<HttpClientResult> {
   const pod = stage.world.kube.pods.find((each) => addressOf(each) === hostname);
   const publisher = pod?.agent && stage.publishers.get(pod.agent);
-  if (pod?.agent === undefined || publisher === undefined) {
-    return pod === undefined || stage.downSinceMs.has(pod) ? NEVER() : { kind: 'refused' };
+  if (pod === undefined || stage.downSinceMs.has(pod)) {
+    return NEVER();
+  }
+  if (pod.agent === undefined || publisher === undefined) {
+    return { kind: 'refused' };
+  }
+  if (pathname === '/readyz') {
+    await sleep(stage, stage.world.random.between(1, 20));
+    const isReady = pod.agent?.decision?.stage === 'serving' && servesClients(stage, pod);
+    return { kind: 'answered', status: isReady ? 200 : 503, header: () => '', body: '' };
   }
   if (pathname === '/recheck') {
     pod.agent.loop?.recheck();
@@ -129,6 +137,14 @@ async function requestAgentStatus(
   const version =
     stage.store.get('Pod', status.name)?.metadata.labels['app.kubernetes.io/version'] ?? status.etcd.version;
   await sleep(stage, lagOf(stage));
-  const body = JSON.stringify({ ...status, room, etcd: { ...status.etcd, version } });
-  return { kind: 'answered', status: 200, header: () => '', body };
+  const members = status.members.map((member) => ({ ...member, peerUrl: withSchemeOfPod(stage, member) }));
+  const etcd = { ...status.etcd, version, ...(status.etcd.state === 'running' && { dbSizeBytes: 1e6 }) };
+  const body = JSON.stringify({ log: 'clean', ...status, members, room, etcd });
+  return stage.downSinceMs.has(pod) ? NEVER() : { kind: 'answered', status: 200, header: () => '', body };
+}
+
+/** The simulated members know only plain text, so their reports get the scheme that their Pods request. */
+function withSchemeOfPod({ store }: Stage, { name, peerUrl }: Json): string {
+  const mode = store.get('Pod', name)?.metadata.annotations['etcd.etcd.io/tls'];
+  return mode?.includes('peer=tls') ? peerUrl.replace('http:', 'https:') : peerUrl;
 }

@@ -21,6 +21,8 @@ import {
 export type RunResult = {
   readonly steps: number;
   readonly commits: number;
+  /** The operations of a campaign that took effect. */
+  readonly operations?: number;
   /** The states, actions and final reasons that occurred. */
   readonly seen: readonly string[];
   readonly violation?: { readonly invariant: string; readonly message: string };

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
+import { type Campaign, drawCampaign } from '../../campaign/draw-campaign.ts';
 import type { Story } from '../chart/actions.ts';
 import type { ChartBug } from '../chart/planted-bugs.ts';
 import type { MigrationStory } from '../migration/stories.ts';
@@ -19,12 +20,14 @@ export type Batch = {
   readonly migration?: 'agents' | 'operator' | MigrationStory;
   /** Runs a release of the etcd chart instead. The runs take these stories in turn. */
   readonly stories?: readonly Story[];
+  /** Runs the campaigns of the seeds instead, or these campaigns. */
+  readonly campaigns?: 'drawn' | readonly Campaign[];
   readonly bug?: PlantedBug | ChartBug;
   readonly focus?: Focus;
 };
 export type SeedResult = RunResult & { readonly seed: number };
 
-const { firstSeed, runs, migration, stories, bug, focus }: Batch = workerData;
+const { firstSeed, runs, migration, stories, campaigns, bug, focus }: Batch = workerData;
 for (const [file, text, replacement] of bug === undefined ? [] : 'edits' in bug ? bug.edits : [bug.edit]) {
   assert.ok(existsSync(new URL(`../../../src/${file}`, import.meta.url)), `src/${file} does not exist`);
   registerHooks({
@@ -44,8 +47,14 @@ const { runAgentMigration } = await import('../migration/run-agents.ts');
 const { runOperatorMigration } = await import('../migration/run-operator.ts');
 const { runRelease } = await import('../chart/run-release.ts');
 const { runMigrationStory } = await import('../migration/stories.ts');
+const { simulateCampaign } = await import('./simulate-campaign.ts');
 const runMigration = migration === 'agents' ? runAgentMigration : runOperatorMigration;
 function run(seed: number): Promise<Omit<RunResult, 'commits'>> {
+  if (campaigns !== undefined) {
+    return simulateCampaign(
+      (campaigns === 'drawn' ? undefined : campaigns[seed - firstSeed]) ?? drawCampaign(seed),
+    );
+  }
   if (migration !== undefined && migration !== 'agents' && migration !== 'operator') {
     return runMigrationStory(seed, migration);
   }

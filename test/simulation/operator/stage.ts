@@ -97,6 +97,18 @@ export function isFinished({ status }: Json): boolean {
   return status?.phase === 'Completed' || status?.phase === 'Failed';
 }
 
+/** Records a Warning about an object, as a controller of Kubernetes does at each attempt. */
+export function warnAbout(
+  { store }: Stage,
+  { metadata: { uid } }: Json,
+  reason: string,
+  message: string,
+): void {
+  const event = { kind: 'Event', metadata: { name: uid, namespace: CLUSTER }, involvedObject: { uid } };
+  const lastTimestamp = store.timestamp().replace(/\dZ$/, '0Z');
+  store.apply({ ...event, type: 'Warning', reason, message, lastTimestamp }, 'kubernetes');
+}
+
 export function ownedBy({ apiVersion, kind, metadata: { name, uid } }: Json): Json[] {
   return [{ apiVersion, kind, name, uid, controller: true }];
 }
