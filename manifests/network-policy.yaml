@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:38d6aa814deff1111c7f179f68a5c4ae42d039099d19f768f565985aa9954aa9
+# Sources: sha256:42686bd16bde6b8c4941107cd7c96a91a75ba42ff6387837a306a51d515acb03
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:38d6aa814deff1111c7f179f68a5c4ae42d039099d19f768f565985aa9954aa9
+# Sources: sha256:42686bd16bde6b8c4941107cd7c96a91a75ba42ff6387837a306a51d515acb03
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---
@@ -168,6 +168,15 @@ spec:
             summary: No etcd operator is active
             description: No operator has been active for 10 minutes, or Prometheus cannot scrape it. Clusters keep serving and repair lost members, but spec changes are not applied, and most other alerts cannot fire. Run `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` to check the operator's Pods.
             runbook_url: docs/runbooks/EtcdOperatorSilent.md
+        - alert: EtcdOperatorUpgradeStopped
+          expr: (max(quorate_operator_upgrades{state="failing"}) or max(last_over_time(quorate_operator_upgrades{state="failing"}[4m]))) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Upgrade of the etcd operator has stopped
+            description: A cluster has been failing with the Pod template of the new operator for 10 minutes, so no further cluster is upgraded. Run `kubectl get etcdcluster -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,MESSAGE:.status.message` to find the failing cluster.
+            runbook_url: docs/runbooks/EtcdOperatorUpgradeStopped.md
         - alert: EtcdStatusOutdated
           expr: time() - (max by (cluster, namespace) (quorate_cluster_observed_timestamp_seconds) or max by (cluster, namespace) (last_over_time(quorate_cluster_observed_timestamp_seconds[4m]))) > 1200
           for: 5m

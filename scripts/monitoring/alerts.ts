@@ -28,6 +28,9 @@ const WHY = '`kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}`
 const FIND_CAUSE = `Run ${WHY} to find the cause.`;
 const LIST_OPERATOR_PODS =
   '`kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate`';
+const LIST_CLUSTER_MESSAGES =
+  '`kubectl get etcdcluster -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,MESSAGE:.status.message`';
+const FAILING_UPGRADES = 'quorate_operator_upgrades{state="failing"}';
 
 /**
  * How long the last value of an operator metric stays in use. This is longer than an operator failover, and shorter
@@ -174,6 +177,14 @@ export const ALERTS: readonly Alert[] = [
     severity: 'warning',
     summary: 'No etcd operator is active',
     description: `No operator has been active for 10 minutes, or Prometheus cannot scrape it. Clusters keep serving and repair lost members, but spec changes are not applied, and most other alerts cannot fire. Run ${LIST_OPERATOR_PODS} to check the operator's Pods.`,
+  },
+  {
+    name: 'EtcdOperatorUpgradeStopped',
+    expression: `(max(${FAILING_UPGRADES}) or max(last_over_time(${FAILING_UPGRADES}[${FAILOVER_WINDOW}]))) > 0`,
+    for: '10m',
+    severity: 'warning',
+    summary: 'Upgrade of the etcd operator has stopped',
+    description: `A cluster has been failing with the Pod template of the new operator for 10 minutes, so no further cluster is upgraded. Run ${LIST_CLUSTER_MESSAGES} to find the failing cluster.`,
   },
   {
     name: 'EtcdStatusOutdated',

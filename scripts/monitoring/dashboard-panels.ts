@@ -27,7 +27,7 @@ const WEEK_SECONDS = 7 * 86_400;
 /** Agents probe writes only once a minute, so write rates need a longer range. */
 const RANGES = { read: RATE, write: '5m' } as const;
 
-/** Matches the alerts of the selected cluster, and EtcdOperatorSilent, which has no cluster label. */
+/** Matches the alerts of the selected cluster, and those about the operator, which have no cluster label. */
 const RELEVANT_ALERTS = 'alertname=~"Etcd.+", namespace=~"$namespace|", cluster=~"$cluster|"';
 const ALERTS = [
   `3 * ALERTS{${RELEVANT_ALERTS}, alertstate="firing", severity="critical"}`,

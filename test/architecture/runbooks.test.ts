@@ -14,7 +14,11 @@ const WHY = 'kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}';
 /** The site of a rehearsal has no cluster that `kubectl etcd why` could explain. */
 const REHEARSAL_ALERT = 'EtcdRehearsalFailing';
 /** Alerts that cannot suggest `kubectl etcd why`. */
-const ALERTS_WITHOUT_CLUSTER: ReadonlySet<string> = new Set(['EtcdOperatorSilent', REHEARSAL_ALERT]);
+const ALERTS_WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
+  'EtcdOperatorSilent',
+  'EtcdOperatorUpgradeStopped',
+  REHEARSAL_ALERT,
+]);
 
 /** Returns the text of each section of a runbook, keyed by its heading. */
 function parseSections(runbook: string): ReadonlyMap<string, string> {

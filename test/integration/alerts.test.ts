@@ -61,6 +61,11 @@ const CASES: Readonly<Record<string, Case>> = {
   },
   EtcdNeedsHuman: { state: { cluster: healthy.gated(2, 'DataUnreadable') }, labels: CLUSTER, after: 10 },
   EtcdOperatorSilent: { state: { cluster: undefined }, labels: {}, after: 10 },
+  EtcdOperatorUpgradeStopped: {
+    state: { cluster: healthy, upgrades: { queued: 7, rolling: 0, failing: 1 } },
+    labels: {},
+    after: 10,
+  },
   EtcdStatusOutdated: { state: { cluster: healthy, isUnobserved: true }, labels: CLUSTER, after: 25 },
   EtcdNotScraped: { state: { cluster: healthy, isUnscraped: true }, labels: CLUSTER, after: 30 },
   EtcdDatabaseNearQuota: { state: { cluster: withFullDatabase }, labels: CLUSTER, after: 10, value: '90%' },
@@ -227,6 +232,11 @@ const NORMAL_OPERATIONS: Readonly<Record<string, readonly Span[]>> = {
     { cluster: healthy, minutes: 30 },
     ...rollingRestart(healthy.withSpec({ version: '3.7.1' }).set({ updateRevision: 'r2' }), 5),
     { cluster: healthy, minutes: 60 },
+  ],
+  'an operator upgrade in which a cluster fails briefly': [
+    { cluster: healthy, upgrades: { queued: 20, rolling: 5, failing: 0 }, minutes: 60 },
+    { cluster: healthy, upgrades: { queued: 7, rolling: 4, failing: 1 }, minutes: 8 },
+    { cluster: healthy, minutes: 30 },
   ],
   'an operator failover': [
     { cluster: healthy, minutes: 30 },

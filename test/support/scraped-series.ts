@@ -1,6 +1,7 @@
 /** Generates the series that Prometheus would scrape from the operator and etcd over a sequence of cluster states. */
 
 import { UncachedWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import type { UpgradeCounts } from '../../src/operator/cluster/reconcile/upgrade-turns.ts';
 import { reportClusterState } from '../../src/operator/cluster/status/publish-status-events-metrics.ts';
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/certificate-reconcile-types.ts';
@@ -17,6 +18,7 @@ export type Span = {
   readonly takeover?: ObservedSchedule['takeover'];
   /** The phase of a scheduled rehearsal. */
   readonly rehearsal?: string;
+  readonly upgrades?: UpgradeCounts;
   readonly expiries?: readonly Expiry[];
   /** Values by series that override or add to the metrics of a healthy etcd. */
   readonly others?: Readonly<Record<string, number>>;
@@ -79,7 +81,7 @@ export async function scrapedSeries(spans: readonly Span[]): Promise<readonly Sc
 async function reportOn(
   metrics: OperatorMetrics,
   { observed, plan }: AnObservedCluster,
-  { schedule, takeover, rehearsal, expiries = [] }: Span,
+  { schedule, takeover, rehearsal, upgrades, expiries = [] }: Span,
   nowMs: number,
 ): Promise<void> {
   const schedules = schedule === undefined ? [] : [{ ...SCHEDULE, ...schedule }];
@@ -92,6 +94,7 @@ async function reportOn(
     hasPodLeft: () => false,
   };
   metrics.leading.set(1);
+  metrics.followUpgrades(() => upgrades ?? { queued: 0, rolling: 0, failing: 0 });
   const restore = readRestore({
     metadata: { name: 'hourly', namespace, uid, resourceVersion: '1' },
     spec: { clusterName: name, backupName: 'nightly', dryRun: true, schedule: '@hourly' },

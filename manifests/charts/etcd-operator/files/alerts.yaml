@@ -74,6 +74,15 @@ groups:
           summary: No etcd operator is active
           description: No operator has been active for 10 minutes, or Prometheus cannot scrape it. Clusters keep serving and repair lost members, but spec changes are not applied, and most other alerts cannot fire. Run `kubectl get pods -A -l app.kubernetes.io/component=operator,app.kubernetes.io/name=quorate` to check the operator's Pods.
           runbook_url: docs/runbooks/EtcdOperatorSilent.md
+      - alert: EtcdOperatorUpgradeStopped
+        expr: (max(quorate_operator_upgrades{state="failing"}) or max(last_over_time(quorate_operator_upgrades{state="failing"}[4m]))) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Upgrade of the etcd operator has stopped
+          description: A cluster has been failing with the Pod template of the new operator for 10 minutes, so no further cluster is upgraded. Run `kubectl get etcdcluster -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,MESSAGE:.status.message` to find the failing cluster.
+          runbook_url: docs/runbooks/EtcdOperatorUpgradeStopped.md
       - alert: EtcdStatusOutdated
         expr: time() - (max by (cluster, namespace) (quorate_cluster_observed_timestamp_seconds) or max by (cluster, namespace) (last_over_time(quorate_cluster_observed_timestamp_seconds[4m]))) > 1200
         for: 5m
