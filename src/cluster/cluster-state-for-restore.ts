@@ -4,6 +4,7 @@ import { quorumOf } from '../model/member.ts';
 import { isAborting, isCommitted, type MigrationRecord } from '../model/migration/migration-record.ts';
 import type { ClusterFacts, MemberFacts } from '../model/restore/state-machine-types.ts';
 import { entriesSinceStart } from '../model/restore-revision-bump.ts';
+import { isFrozenForRestore } from '../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { isAuthSettled } from './desired-auth-state.ts';
 import { desiredSizeOf, isEphemeral } from './desired-spec.ts';
@@ -14,6 +15,7 @@ import { formatHealthGaps, hasQuorum, healthGapsOf } from './members/find-unheal
 import { mayHaveVoted, membershipOf } from './members/last-known-member-list.ts';
 import { freshStatus, isHealthyVoter, lastStatus, mayServe, raftNumber } from './members/member-health.ts';
 import { findCondition } from './status-conditions.ts';
+import { whyReplacementMayNotStart } from './take-down-member.ts';
 
 /** The members of a migration's source are not observed, so a restart looks like a lost quorum at first. */
 const SOURCE_DOWN_MS = 60_000;
@@ -25,10 +27,15 @@ export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts 
   const reports = pods.flatMap((pod) => lastStatus(pod) ?? []);
   return {
     name: cluster.metadata.name,
-    size: Math.min(desiredSizeOf(observed), statefulSet?.replicas ?? 0),
+    // The spec's size is not applied while the members are stopped, so it must not hold up the restore.
+    size: Math.min(
+      isFrozenForRestore(observed) ? Number.POSITIVE_INFINITY : desiredSizeOf(observed),
+      statefulSet?.replicas ?? 0,
+    ),
     isEphemeral: isEphemeral(observed),
     ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
     ...(observed.takeover && { isSuperseded: true }),
+    replacementProblem: whyReplacementMayNotStart(observed, false),
     members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
     quorum: quorumStateOf(observed),
     // Without a member list, the largest size that the cluster is known to have had is the safe guess.

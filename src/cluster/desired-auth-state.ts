@@ -7,9 +7,10 @@ import { findCondition } from './status-conditions.ts';
 
 const OFF: ConditionReason = 'AuthDisabled';
 
-/** Returns whether the spec enables authentication. */
-export function isAuthDesired({ cluster }: ObservedCluster): boolean {
-  return cluster.spec.security?.auth?.enabled === true;
+/** Returns whether the spec enables authentication. During a pause, the spec that was applied before counts. */
+export function isAuthDesired({ cluster: { spec }, statefulSet }: ObservedCluster): boolean {
+  const goal = (spec.pause === true ? statefulSet?.configurations?.applied.spec : undefined) ?? spec;
+  return goal.security?.auth?.enabled === true;
 }
 
 /**

@@ -17,6 +17,11 @@ export function clusterObjects(
   resolved: ResolvedSpec,
   options: StatefulSetOptions,
 ): readonly AppliedObject[] {
+  return [...supportingObjects(resolved, options.replicas), statefulSet(resolved, options)];
+}
+
+/** Returns the same objects without the StatefulSet. */
+export function supportingObjects(resolved: ResolvedSpec, replicas: number): readonly AppliedObject[] {
   return [
     serviceAccount(resolved),
     agentRole(resolved),
@@ -25,10 +30,9 @@ export function clusterObjects(
     ...(resolved.ownerUid === undefined ? [] : [optionsConfigMap(resolved)]),
     peerService(resolved),
     clientService(resolved),
-    disruptionBudget(resolved, options.replicas),
+    disruptionBudget(resolved, replicas),
     ...(isNetworkPolicyEnabled(resolved) ? networkPolicies(resolved) : []),
     ...(isDefragScheduled(resolved) ? [defragCronJob(resolved)] : []),
-    statefulSet(resolved, options),
   ];
 }
 

@@ -155,22 +155,3 @@ function bytesOf(quantity: Quantity | undefined): number | null | undefined {
   const bytes = parseQuantity(quantity);
   return bytes === undefined ? null : Math.floor(bytes);
 }
-
-/**
- * Returns the spec for running etcd `version`, which can differ from `spec.version` while an upgrade is held back.
- * `spec.image` contains the desired version, so a cluster that stays on its version also keeps its running image.
- * @param runningImage the etcd image in the existing Pod template
- */
-export function specForVersion(
-  spec: EtcdClusterSpec,
-  version: EtcdVersion,
-  runningImage: string | undefined,
-): EtcdClusterSpec {
-  const versionText = formatEtcdVersion(version);
-  const isDesired = (spec.version ?? DEFAULT_ETCD_VERSION).replace(/^v/, '') === versionText;
-  return {
-    ...spec,
-    version: versionText,
-    ...(isDesired || spec.image === undefined || runningImage === undefined ? {} : { image: runningImage }),
-  };
-}

@@ -4,6 +4,11 @@ import { DEFRAG_ANNOTATION } from '../model/defrag-at-startup.ts';
 import { APPLIED_BY_ANNOTATION, type AppliedBy, appliedByText } from './applied-by-annotation.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { claimTemplateOf } from './claim-template.ts';
+import {
+  CONFIGURATION_ANNOTATION,
+  type ConfigurationRecord,
+  formatConfigurationRecord,
+} from './configuration-record.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
 import { objectMetadata } from './object-metadata.ts';
@@ -32,6 +37,7 @@ export type StatefulSetOptions = {
   readonly triedAt?: string | undefined;
   /** Undefined without an operator. */
   readonly appliedBy?: AppliedBy | undefined;
+  readonly configurations?: ConfigurationRecord | undefined;
 };
 
 /** Any change to a StatefulSet makes its controller reconcile it immediately. */
@@ -62,9 +68,10 @@ export function statefulSet(resolved: ResolvedSpec, options: StatefulSetOptions)
 
 function annotationsOf(
   resolved: ResolvedSpec,
-  { volumesToDelete = [], triedAt, appliedBy }: StatefulSetOptions,
+  { volumesToDelete = [], triedAt, appliedBy, configurations }: StatefulSetOptions,
 ): Annotations | undefined {
   const freeRatio = freeRatioAtStart(resolved);
+  const record = configurations && formatConfigurationRecord(configurations);
   const annotations = {
     ...(freeRatio === undefined ? {} : { [DEFRAG_ANNOTATION]: String(freeRatio) }),
     ...(volumesToDelete.length === 0
@@ -72,6 +79,7 @@ function annotationsOf(
       : { [VOLUMES_TO_DELETE_ANNOTATION]: volumesToDeleteText(volumesToDelete) }),
     ...(triedAt === undefined ? {} : { [TRIED_AT_ANNOTATION]: triedAt }),
     ...(appliedBy === undefined ? {} : { [APPLIED_BY_ANNOTATION]: appliedByText(appliedBy) }),
+    ...(record === undefined ? {} : { [CONFIGURATION_ANNOTATION]: record }),
   };
   return Object.keys(annotations).length === 0 ? undefined : annotations;
 }

@@ -81,6 +81,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     'jobs/backup-format',
     'api',
     'resources',
+    'cluster',
     'backup-catalog',
     ...adapters('dns', 'etcd', 'kube', 'pki', 'backup-store', 'transfer'),
   ],

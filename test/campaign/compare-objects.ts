@@ -19,7 +19,7 @@ export const COMPARED_KINDS = [
 
 /** What Kubernetes allocates, what is immutable, and what identifies one cluster or its CA. */
 const IGNORED =
-  /^(clusterIPs?|nodePort|volumeClaimTemplates|etcd\.etcd\.io\/(applied-by|volumes-to-delete))$/;
+  /^(clusterIPs?|nodePort|volumeClaimTemplates|etcd\.etcd\.io\/(applied-by|configuration|tried-at|volumes-to-delete))$/;
 const IGNORED_VARIABLE = /^QUORATE_(CLUSTER_UID|TLS_.*_TRUST)$/;
 
 /** @throws Finding */

@@ -106,11 +106,13 @@ export class Monitor {
     if (before === undefined) {
       return;
     }
-    const isUp = (name: string): boolean =>
-      before.members.some(({ pod, serves }) => pod.metadata.name === name && serves && !isDeleting(pod));
+    const isUp = (name: string, { members } = before): boolean =>
+      members.some(({ pod, serves }) => pod.metadata.name === name && serves && !isDeleting(pod));
     // A member that a scale-down removes may have left since etcd was last asked.
     const voters = before.voters.filter((name) => Number(name.at(-1)) < now.statefulSet?.spec.replicas);
-    const down = voters.filter((name) => this.#lastedMs(`down ${name}`, !isUp(name), before.atMs) >= RACE_MS);
+    const down = voters
+      .filter((name) => this.#lastedMs(`down ${name}`, !isUp(name), before.atMs) >= RACE_MS)
+      .filter((name) => !isUp(name, now));
     const isRequested = [before, now].some(({ restores }) => restores.some(isOpen));
     if (voters.length < 3 || voters.length - down.length - 1 > voters.length / 2 || isRequested) {
       return;

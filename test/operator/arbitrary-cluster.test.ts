@@ -74,7 +74,7 @@ function computeReconcile(world: ObservedCluster, cluster: TypedCluster) {
     someSettings(),
     'plain',
   );
-  const plan = planCluster(observed, 'reason' in resolved ? resolved : undefined);
+  const plan = planCluster(observed, { spec: 'reason' in resolved ? resolved : undefined });
   const status = clusterStatus(observed, plan, evaluateAllConditions(observed, plan), SETTINGS);
   clusterEvents(cluster.status, status);
   planOldData(observed);

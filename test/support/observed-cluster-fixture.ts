@@ -4,6 +4,7 @@ import type { ObjectMeta } from '../../src/api/types/kubernetes.ts';
 import type { AgentStatus, AgentStatusMember } from '../../src/model/agent-status.ts';
 import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { type ClusterPlan, planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
+import { haveSamePods } from '../../src/operator/cluster/plan/configuration.ts';
 import { clusterStatus, type StatusSettings } from '../../src/operator/cluster/status/cluster-status.ts';
 import { evaluateAllConditions } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import type {
@@ -12,6 +13,7 @@ import type {
   ObservedRecord,
   ObservedStatefulSet,
 } from '../../src/resources/read/observed-cluster.ts';
+import type { TlsMode } from '../../src/resources/tls-mode.ts';
 import { anAgentStatus } from './agent-status-fixture.ts';
 import { CLUSTER, formed, unformed } from './member-view-fixture.ts';
 import {
@@ -118,6 +120,36 @@ export class AnObservedCluster {
   set(fields: Partial<ObservedStatefulSet>): AnObservedCluster {
     const { statefulSet = aStatefulSet(this.observed.pods.length) } = this.observed;
     return this.#with({ statefulSet: { ...statefulSet, ...fields } });
+  }
+
+  /** Sets the TLS mode of the template and of every Pod. */
+  withTls(tls: TlsMode): AnObservedCluster {
+    const pods = this.observed.pods.map((pod) => ({ ...pod, tls }));
+    const scheme = tls.peer === 'tls' ? 'https:' : 'http:';
+    const rows = pods.map(({ ordinal }) => aRow(ordinal));
+    const members = rows.map((row) => ({ ...row, peerUrl: row.peerUrl.replace('http:', scheme) }));
+    return this.set({ tls })
+      .#with({ pods })
+      .listing(...members);
+  }
+
+  /** Applies the plan to the StatefulSet, with its record. The Pods keep their template. */
+  applied(): AnObservedCluster {
+    const { configuration: applied, served, size, version } = this.plan;
+    const before = this.observed.statefulSet?.configurations?.applied;
+    const isRevised = before !== undefined && !haveSamePods(before, applied);
+    return this.set({
+      configurations: { applied, served },
+      replicas: size.replicas,
+      templateVersion: version.version,
+      tls: applied.tls,
+      ...(isRevised && { updateRevision: `${this.observed.statefulSet?.updateRevision}+` }),
+    });
+  }
+
+  /** Records that all members serve with the spec. */
+  served(): AnObservedCluster {
+    return this.applied().applied();
   }
 
   withoutSet(): AnObservedCluster {

@@ -1,6 +1,6 @@
 import { canonicalAddress } from '../../runtime/ip-address.ts';
 import type { CertificateFacts, LeafRequest } from './certificate-types.ts';
-import { renewalMs } from './validity.ts';
+import { BACKDATED_MS, renewalMs } from './validity.ts';
 
 /** The facts about a stored certificate that are needed to plan its renewal. */
 export type StoredLeaf = {
@@ -60,7 +60,8 @@ export function planCertificateRenewal({ nowMs, stored, request, isRotated, peri
 }
 
 function renewalOf(facts: CertificateFacts, periodMs: number | undefined): number {
-  return periodMs === undefined ? renewalMs(facts) : Math.min(facts.notBeforeMs + periodMs, renewalMs(facts));
+  const issuedMs = facts.notBeforeMs + BACKDATED_MS;
+  return periodMs === undefined ? renewalMs(facts) : Math.min(issuedMs + periodMs, renewalMs(facts));
 }
 
 function matchesRequest(facts: CertificateFacts, request: LeafRequest): boolean {

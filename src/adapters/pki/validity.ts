@@ -3,6 +3,9 @@ import type { CertificateFacts } from './certificate-types.ts';
 
 type Validity = Pick<CertificateFacts, 'notBeforeMs' | 'notAfterMs'>;
 
+/** Node clocks differ slightly, and a certificate must be valid on all nodes immediately. */
+export const BACKDATED_MS = 5 * 60_000;
+
 /** Returns whether a certificate is valid at `nowMs`. Both bounds are inclusive, as in etcd (Go, crypto/x509). */
 export function isValidAt({ notBeforeMs, notAfterMs }: Validity, nowMs: number): boolean {
   return nowMs >= notBeforeMs && nowMs <= notAfterMs;

@@ -18,11 +18,10 @@ import {
 } from '@peculiar/x509';
 import type { KeyPair, LeafRequest, Usage } from './certificate-types.ts';
 import { intermediatesOf, withSignerFirst } from './read-certificate.ts';
+import { BACKDATED_MS } from './validity.ts';
 
 /** Fast, and supported by etcd, Node and OpenSSL. */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
-/** Node clocks differ slightly, and a certificate must be valid on all nodes immediately. */
-const BACKDATED_MS = 5 * 60_000;
 /** RFC 5280 allows up to 20 octets, and the CA/Browser Forum requires at least 64 random bits. */
 const SERIAL_BYTES = 16;
 

@@ -2,6 +2,10 @@ import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject, Pod } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
+import { whyReplacementMayNotStart } from '../../cluster/take-down-member.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
+import { STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import { readPod, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 
 type PodReplacement =
@@ -45,6 +49,25 @@ export async function replacePod(
     }
   }
   return { kind: 'not-ready', why: `the new Pod ${pod.name} is not ready` };
+}
+
+/** Returns why an evicted member might not come back, as a clause. */
+export async function checkReplacement(
+  api: Pick<RecordClient, 'read'>,
+  { cluster, namespace }: { readonly cluster: string; readonly namespace: string },
+  members: readonly string[],
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const set = await api.read(STATEFUL_SET, { namespace, name: cluster }, signal);
+  if (set.kind !== 'done') {
+    return `the StatefulSet cannot be read (${failureText(set)})`;
+  }
+  const found = await Promise.all(members.map((name) => api.read(POD, { namespace, name }, signal)));
+  const parts = { cluster, claims: '', etcdContainer: ETCD_CONTAINER };
+  const pods = found.flatMap((pod) => (pod.kind === 'done' ? readPod(pod.value, parts) : undefined) ?? []);
+  return pods.length < members.length || pods.some(({ deleting }) => deleting)
+    ? 'another Pod is being replaced'
+    : whyReplacementMayNotStart({ statefulSet: readStatefulSet(set.value), pods }, false);
 }
 
 function isReady({ status }: LiveObject<Pod>): boolean {

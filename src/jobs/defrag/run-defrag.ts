@@ -5,6 +5,7 @@
 
 import { isSendingSnapshot } from '../../adapters/etcd/count-snapshots-in-progress.ts';
 import type { PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import { takeDownMember } from '../../cluster/take-down-member.ts';
 import type { EtcdId, Member } from '../../model/member.ts';
 import { type DefragCandidate, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
 import {
@@ -19,7 +20,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { queryVoters, urlOf } from '../backup/query-snapshot-candidates.ts';
 import { type ClusterAccess, connectToEtcdCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { type JobEnvironment, openJobApi } from '../job-runtime/status-writer.ts';
-import { replacePod } from './replace-pod.ts';
+import { checkReplacement, replacePod } from './replace-pod.ts';
 
 /** A member recovers within this time from a leadership transfer or a defragmentation. */
 const POLL_MS = 1_000;
@@ -69,19 +70,28 @@ class DefragRun {
     const { config, logger } = this.#deps;
     const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
     while (!signal.aborted) {
-      const step = planDefrag(await queryCandidates(this.#deps, signal), progress, config);
+      const candidates = await queryCandidates(this.#deps, signal);
+      const step = planDefrag(candidates, progress, config);
       if (step.kind === 'done') {
         const members = new Set([...this.#defragmented, ...this.#restarted]).size;
         logger.info({ members }, 'nothing more to defragment');
         return;
       }
-      await this.#execute(step, signal);
+      await this.#execute(
+        step,
+        candidates.map(({ member }) => member),
+        signal,
+      );
       await pause(POLL_MS, signal);
     }
     throw new Error('the Job was stopped before it had defragmented all members');
   }
 
-  async #execute(step: Exclude<DefragStep, { kind: 'done' }>, signal: AbortSignal): Promise<void> {
+  async #execute(
+    step: Exclude<DefragStep, { kind: 'done' }>,
+    voters: readonly Member[],
+    signal: AbortSignal,
+  ): Promise<void> {
     const { access, logger } = this.#deps;
     switch (step.kind) {
       case 'wait':
@@ -95,22 +105,52 @@ class DefragRun {
         await access.members.moveLeader(urlOf(step.leader), step.target, signal);
         this.#led.add(step.leader.id);
         return;
-      case 'restart':
-        await this.#restart(step.member, signal);
-        return;
-      case 'defragment': {
-        if (this.#restarted.has(step.member.id)) {
-          logger.warn(
-            { member: step.member.name },
-            'the member was restarted so that etcd would defragment at startup, but the restart did not defragment the member; defragmenting it online, which blocks its clients',
-          );
-        }
-        const answer = await access.maintenance.defragment(urlOf(step.member), signal);
-        logger.info({ member: step.member.name, answer: answer.kind }, 'defragmented');
-        this.#defragmented.add(step.member.id);
-        this.#waitingSinceMs = performance.now();
-      }
+      default:
+        await this.#takeDown(step, voters, signal);
     }
+  }
+
+  /** A member also does not serve while it is defragmented online. */
+  async #takeDown(
+    { kind, member }: Extract<DefragStep, { kind: 'restart' | 'defragment' }>,
+    voters: readonly Member[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { access, api, config } = this.#deps;
+    const names = voters.map(({ name }) => name);
+    const replacementProblem =
+      kind === 'restart' ? await checkReplacement(api, config, names, signal) : undefined;
+    const serves = async (name: string): Promise<boolean> => {
+      const voter = voters.find((each) => each.name === name);
+      return (
+        voter !== undefined &&
+        (await access.members.listMembers(urlOf(voter), true, signal)).kind === 'answered'
+      );
+    };
+    const stop = () =>
+      kind === 'restart' ? this.#restart(member, signal) : this.#defragment(member, signal);
+
+    const result = await takeDownMember(
+      { member: member.name, voters: names, isNeeded: true, replacementProblem },
+      { serves, stop },
+    );
+    if ('awaited' in result) {
+      this.#wait(`waiting for ${result.awaited}`);
+    }
+  }
+
+  async #defragment(member: Member, signal: AbortSignal): Promise<void> {
+    const { access, logger } = this.#deps;
+    if (this.#restarted.has(member.id)) {
+      logger.warn(
+        { member: member.name },
+        'the member was restarted so that etcd would defragment at startup, but the restart did not defragment the member; defragmenting it online, which blocks its clients',
+      );
+    }
+    const answer = await access.maintenance.defragment(urlOf(member), signal);
+    logger.info({ member: member.name, answer: answer.kind }, 'defragmented');
+    this.#defragmented.add(member.id);
+    this.#waitingSinceMs = performance.now();
   }
 
   async #restart({ name, id }: Member, signal: AbortSignal): Promise<void> {

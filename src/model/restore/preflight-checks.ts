@@ -68,6 +68,20 @@ export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Ob
   return undefined;
 }
 
+/** The cutover deletes Pods. A cluster that serves must not be stopped unless they can come back. */
+export function checkReplacements({
+  quorum,
+  members,
+  replacementProblem,
+}: ClusterFacts): Objection | undefined {
+  const deletesPods = members.some(({ runs, canStopEtcd }) => runs !== 'nothing' && !canStopEtcd);
+  if (quorum === 'lost' || !deletesPods || replacementProblem === undefined) {
+    return undefined;
+  }
+  const message = `The members are not stopped yet, because they might not start again: ${replacementProblem}. Wait for the rollout, or correct or revert the last edit of the cluster.`;
+  return { reason: 'AgentsNotReady', message };
+}
+
 /** The old data stays on each volume, so the restored data must fit in addition to it. */
 export function checkSpace(
   { name, members, quorum }: ClusterFacts,

@@ -30,7 +30,13 @@ import {
 import { awaitDelivery } from './deliver-restored-data.ts';
 import { migrateLegacyRestoreState } from './migrate-legacy-restore-state.ts';
 import { checkLateSurvivors, planFencing } from './plan-member-fencing.ts';
-import { checkAgents, checkQuorumLoss, checkSpace, type Objection } from './preflight-checks.ts';
+import {
+  checkAgents,
+  checkQuorumLoss,
+  checkReplacements,
+  checkSpace,
+  type Objection,
+} from './preflight-checks.ts';
 import type { RestoreAction, RestoreFacts, RestoreRequest, Running } from './state-machine-types.ts';
 import { enter, finish, wait } from './state-transitions.ts';
 
@@ -148,6 +154,7 @@ function objectionToCutover(
     checkQuorumLoss(request, cluster) ??
     checkLateSurvivors(running) ??
     checkAgents(request, cluster) ??
+    checkReplacements(cluster) ??
     checkSpace(cluster, job.data.bytes, active.delivery?.to)
   );
 }

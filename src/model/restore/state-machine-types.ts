@@ -74,6 +74,8 @@ export type ClusterFacts = {
   readonly belongsToSource?: true;
   /** Set if a restore at another site has taken over. */
   readonly isSuperseded?: true;
+  /** Why a deleted Pod might not come back, as a clause. */
+  readonly replacementProblem?: string | undefined;
   /** Pods that are not being deleted. */
   readonly members: readonly MemberFacts[];
   /** `serving` and `lost` need evidence. `unclear` covers members that start, and Pods that may still serve. */

@@ -7,7 +7,7 @@ import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { entriesForBackup } from '../../resources/read/observed-cluster.ts';
-import { resolveSpec, specForVersion } from '../../resources/resolve-spec.ts';
+import { resolveSpec } from '../../resources/resolve-spec.ts';
 import { sourceVolumeOf } from '../../resources/source-credentials.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
@@ -27,8 +27,7 @@ export function clusterToBackUp(
   }
 
   const { namespace } = observed;
-  const spec = specForVersion(cluster.spec, version, statefulSet.templateImage);
-  const resolved = resolveSpec({ name, namespace, uid, spec }, settings, 'plain');
+  const resolved = resolveSpec({ name, namespace, uid, spec: cluster.spec }, settings, 'plain');
 
   const migration = migrationInEffect(record);
   const hasSource = migration !== undefined && trustedSourceUrls(migration).length > 0;
@@ -52,7 +51,7 @@ export function clusterToBackUp(
         podTemplate: cluster.spec.podTemplate,
         resources: cluster.spec.resources,
         secrets: clientSecretsOf(name, cluster.spec),
-        image: resolved.image,
+        image: statefulSet.templateImage ?? resolved.image,
         volumeSize: String(volumeSizeOf(cluster.spec.storage)),
         quotaBytes: quotaBytesOf(cluster.spec),
         storageClassName: storageClassOf(cluster.spec.storage),

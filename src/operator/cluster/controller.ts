@@ -24,8 +24,8 @@ import {
   type ClusterPlanOutcome,
 } from './reconcile/apply-plan.ts';
 import type { ClusterStates } from './reconcile/cluster-state.ts';
-import { renewCertificates, type SecretsAccess } from './reconcile/reconcile-certificates.ts';
-import { CONTINUE, type StepsOutcome } from './reconcile/run-reconcile-steps.ts';
+import type { SecretsAccess } from './reconcile/reconcile-certificates.ts';
+import type { StepsOutcome } from './reconcile/run-reconcile-steps.ts';
 import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
 import { authEvents, event } from './status/events/cluster-events.ts';
 import {
@@ -54,6 +54,7 @@ const SLOW_RESYNC_MS = 300_000;
 /** Nodes are not watched, so they are polled at this interval while a member's Pod cannot be scheduled. */
 const NODE_POLL_MS = 10_000;
 const UPGRADE_POLL_MS = 30_000;
+const RETRY_MS_MIN = 1_000;
 
 /** Reconciles the cluster with this `key`. An error fails only the reconcile of this cluster. */
 export async function reconcileCluster(
@@ -79,7 +80,8 @@ export async function reconcileCluster(
     observed.cluster.metadata.deletionTimestamp === undefined ? reconcileSpec : reconcileDeletion;
   const failed = await reconcile(deps, observed, signal);
   const afterMs = dueMs.length === 0 ? SLOW_RESYNC_MS : Math.max(0, Math.min(...dueMs) - wallClockMs(deps));
-  return failed ?? { kind: 'again', afterMs };
+  // A part that fails must not delay the other parts, and their timers must not make it fail in a tight loop.
+  return failed ? { ...failed, afterMs: Math.max(afterMs, RETRY_MS_MIN) } : { kind: 'again', afterMs };
 }
 
 function createReconcileDeps(
@@ -109,19 +111,11 @@ async function reconcileSpec(
 ): Promise<Failed | undefined> {
   const { key, namespace } = observed;
   const unbuildable = whyUnbuildable(observed, deps.settings);
-  const plan = planCluster(observed, unbuildable);
-
-  const outcome = await withLastingError(
-    deps,
-    key,
-    plan.blocked === undefined
-      ? applyClusterPlan(deps, observed, plan, signal)
-      : renewCertificatesOnly(deps, observed, plan, signal),
-  );
-  if (plan.blocked === undefined) {
-    deps.upgrades.finishReconcile(observeCluster(deps, key) ?? observed, outcome.upgrade);
-  } else {
+  const outcome = await withLastingError(deps, key, applyClusterPlan(deps, observed, unbuildable, signal));
+  if (outcome.isBlocked === true) {
     deps.upgrades.forget(key);
+  } else {
+    deps.upgrades.finishReconcile(observeCluster(deps, key) ?? observed, outcome.upgrade);
   }
   recordEvents(deps, observed, authEvents(outcome.auth?.changes ?? []));
 
@@ -139,7 +133,10 @@ async function reconcileSpec(
     return undefined;
   }
 
-  const reconciled = { ...planCluster(after, unbuildable), ...resultsOf(outcome) };
+  const reconciled = {
+    ...planCluster(after, { ...outcome.obstacles, spec: unbuildable }),
+    ...resultsOf(outcome),
+  };
   const reported = await reportClusterState(deps, after, reconciled, signal);
   deps.requeueAt(nextLookupMs === undefined ? undefined : wallClockMs(deps) + nextLookupMs);
   requeueForUnwatchedChanges(deps, after, reconciled);
@@ -181,17 +178,6 @@ function requeueForUnwatchedChanges(
   requeueAt(upgrades.isTimed(observed.key) ? observed.nowMs + UPGRADE_POLL_MS : undefined);
 }
 
-/** Runs instead of a blocked plan: changes nothing, except that certificates are still renewed. */
-async function renewCertificatesOnly(
-  { certificates }: ReconcileDeps,
-  observed: ClusterObservation,
-  { version: { version } }: ClusterPlan,
-  signal: AbortSignal,
-): Promise<ClusterPlanOutcome> {
-  const tls = await renewCertificates(certificates, observed, version, signal);
-  return { tls, step: '', end: CONTINUE };
-}
-
 async function reconcileDeletion(
   deps: ReconcileDeps,
   observed: ClusterObservation,
@@ -230,7 +216,7 @@ function resultsOf({ tls, auth, upgrade, end }: ClusterPlanOutcome): Partial<Rec
     (ofAuth?.reason === 'SecretsForbidden' ? ofAuth : undefined);
   const awaited = end.kind === 'wait' ? end.awaited : undefined;
   return {
-    ...(tls === undefined ? {} : { tls: tls.result }),
+    certificates: tls?.result,
     auth: auth?.result,
     ...(problem === undefined ? {} : { problem }),
     awaited,

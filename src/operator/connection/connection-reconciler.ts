@@ -3,8 +3,10 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
-import type { ConnectionSecretSpec } from '../../api/types/connection-secret-spec.ts';
+import { connectionKeysOf } from '../../api/connection-secret-keys.ts';
+import type { ConnectionSecretKeys, ConnectionSecretSpec } from '../../api/types/connection-secret-spec.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { type CertificateUser, certificateUsersOf } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
@@ -69,6 +71,8 @@ export type ConnectionSecretsRequest = Omit<Connection, 'scheme' | 'username' | 
   readonly spec: Pick<EtcdClusterSpec, 'security' | 'connectionSecret'>;
   /** Whether clients must use TLS. */
   readonly requiresTls: boolean;
+  /** Whether only the certificates in existing Secrets are updated. */
+  readonly isRenewOnly?: boolean;
   /** Returns the metadata for the Secret `name`. */
   readonly metadataOf: (name: string) => AppliedMetadata;
 };
@@ -112,12 +116,34 @@ async function writeConnectionSecrets(
     };
     const desired = connectionSecret(metadataOf(secret), connection, settings?.keys);
 
-    const before = await secrets.read(secret, signal);
-    if (!isDeepStrictEqual(before?.data, desired.data)) {
-      await secrets.write(before, desired, signal);
-    }
+    await writeIfChanged(
+      secrets,
+      desired,
+      request.isRenewOnly ? connectionKeysOf(settings?.keys) : undefined,
+      signal,
+    );
   }
   return isComplete;
+}
+
+/** With `renewedKeys`, writes only the certificate entries that the Secret already has. */
+async function writeIfChanged(
+  secrets: ClusterSecrets,
+  desired: Secret,
+  renewedKeys: Required<ConnectionSecretKeys> | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const before = await secrets.read(desired.metadata.name, signal);
+  const { caCertificate, certificate, privateKey } = renewedKeys ?? {};
+  const renewed = Object.entries(desired.data ?? {}).filter(
+    ([key]) => [caCertificate, certificate, privateKey].includes(key) && before?.data?.[key] !== undefined,
+  );
+  const data = renewedKeys
+    ? before?.data && { ...before.data, ...Object.fromEntries(renewed) }
+    : desired.data;
+  if (data !== undefined && !isDeepStrictEqual(before?.data, data)) {
+    await secrets.write(before, { ...desired, data }, signal);
+  }
 }
 
 /** With authentication, the Secret of the cluster is for root. */

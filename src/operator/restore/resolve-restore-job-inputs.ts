@@ -13,7 +13,7 @@ import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.t
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
-import { resolveSpec, specForVersion } from '../../resources/resolve-spec.ts';
+import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import {
@@ -57,9 +57,7 @@ export function resolveRestore({
   const running = statefulSet?.templateVersion;
   const targetVersion =
     running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
-  const runningSpec =
-    running === undefined ? cluster.spec : specForVersion(cluster.spec, running, statefulSet?.templateImage);
-  const resolved = resolveSpec({ name, namespace, uid, spec: runningSpec }, settings, 'plain');
+  const resolved = resolveSpec({ name, namespace, uid, spec: cluster.spec }, settings, 'plain');
   if ('reason' in resolved) {
     return resolved.message;
   }
@@ -94,7 +92,7 @@ export function resolveRestore({
     ...restoreInputsOf(target, active, options),
     cluster: {
       name,
-      image: resolved.image,
+      image: statefulSet?.templateImage ?? resolved.image,
       tls,
       commonMetadata: cluster.spec.commonMetadata,
       hasNetworkPolicy: security?.networkPolicy,

@@ -12,6 +12,7 @@ import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { AllEntries } from '../../model/restore/config-map-state.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
 import type { AppliedBy } from '../applied-by-annotation.ts';
+import type { ConfigurationRecord } from '../configuration-record.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import type { ObservedNode, Placement } from './node-placement.ts';
 
@@ -68,6 +69,8 @@ export type ObservedStatefulSet = {
   readonly volumesToDelete: readonly number[];
   /** What the template was built from. Absent if an earlier release applied the StatefulSet. */
   readonly appliedBy?: AppliedBy;
+  /** Absent if an earlier release or the etcd chart applied the StatefulSet. */
+  readonly configurations?: ConfigurationRecord;
   /** Why the StatefulSet controller cannot create Pods, such as an exceeded quota, from a recent Event. */
   readonly problem?: PodProblem;
 };

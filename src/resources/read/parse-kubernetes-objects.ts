@@ -20,6 +20,7 @@ import { MIGRATION_KEY } from '../../model/migration/migration-record.ts';
 import { parseWithRestores } from '../../model/restore/config-map-state.ts';
 import { APPLIED_BY_ANNOTATION, appliedByIn } from '../applied-by-annotation.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
+import { CONFIGURATION_ANNOTATION, parseConfigurationRecord } from '../configuration-record.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete-annotation.ts';
@@ -79,6 +80,7 @@ export function readStatefulSet(object: unknown): ObservedStatefulSet | undefine
   const { metadata, spec, status } = parsed.output;
   const isObserved = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
   const appliedBy = appliedByIn(metadata.annotations?.[APPLIED_BY_ANNOTATION]);
+  const configurations = parseConfigurationRecord(metadata.annotations?.[CONFIGURATION_ANNOTATION]);
   return {
     name: metadata.name,
     uid: metadata.uid,
@@ -91,6 +93,7 @@ export function readStatefulSet(object: unknown): ObservedStatefulSet | undefine
     deleting: isDeleting(metadata),
     volumesToDelete: volumesToDeleteIn(metadata.annotations?.[VOLUMES_TO_DELETE_ANNOTATION]),
     ...(appliedBy === undefined ? {} : { appliedBy }),
+    ...(configurations === undefined ? {} : { configurations }),
   };
 }
 

@@ -5,6 +5,7 @@ import {
   planCertificateRenewal,
   type StoredLeaf,
 } from '../../../src/adapters/pki/plan-certificate-renewal.ts';
+import { BACKDATED_MS } from '../../../src/adapters/pki/validity.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1_000 * DAY_MS;
@@ -51,8 +52,12 @@ describe('planCertificateRenewal', () => {
   });
 
   it('renews after the rotation period, but no later than after two thirds of the lifetime', () => {
-    assert.equal(whyOf({ periodMs: 7 * DAY_MS, nowMs: NOW_MS + 7 * DAY_MS }), 'Expiring');
+    assert.equal(whyOf({ periodMs: 7 * DAY_MS, nowMs: NOW_MS + BACKDATED_MS + 7 * DAY_MS }), 'Expiring');
     assert.equal(whyOf({ periodMs: 365 * DAY_MS, nowMs: NOW_MS + 60 * DAY_MS }), 'Expiring');
+  });
+
+  it('does not renew a new certificate again if the period is shorter than its backdating', () => {
+    assert.equal(whyOf({ periodMs: 60_000, nowMs: NOW_MS + BACKDATED_MS }), 'rest');
   });
 
   it('renews only on expiry if rotation is disabled', () => {

@@ -7,12 +7,15 @@ export type WorkResult =
   | { readonly kind: 'done' }
   /** Process the key again after this time, unless it is added sooner. */
   | { readonly kind: 'again'; readonly afterMs: number }
-  /** The work failed with a known cause. It is retried with a backoff that grows with each consecutive failure. */
-  | { readonly kind: 'failed'; readonly why: string };
+  /**
+   * The work failed with a known cause. It is retried with a backoff that grows with each consecutive
+   * failure, or after `afterMs` if that is sooner.
+   */
+  | { readonly kind: 'failed'; readonly why: string; readonly afterMs?: number };
 
 /**
  * Requests another reconcile at a wall-clock time, unless a change triggers one sooner. The earliest
- * request of a reconcile wins, and undefined requests nothing. A failed reconcile is retried with backoff instead.
+ * request of a reconcile wins, and undefined requests nothing.
  */
 export type RequeueAt = (atMs: number | undefined) => void;
 
@@ -272,7 +275,11 @@ class KeyedQueue implements WorkQueue {
     }
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
-    const retryInMs = backoffDelayMs(this.#options.backOff ?? BACK_OFF, failures, this.#options.random);
+    const backoffMs = backoffDelayMs(this.#options.backOff ?? BACK_OFF, failures, this.#options.random);
+    const retryInMs = Math.min(
+      backoffMs,
+      (result.kind === 'failed' ? result.afterMs : undefined) ?? backoffMs,
+    );
     this.addAfter(key, retryInMs);
     return { result: result.kind, error: result.kind === 'thrown' ? result.error : result.why, retryInMs };
   }

@@ -126,6 +126,14 @@ export class AgentStatusPoller {
     return answer?.kind === 'answered' ? parsePeerLinks(parseJson(answer.body)) : undefined;
   }
 
+  /** Asks the agent in a Pod whether its member is a voter and completes a linearizable read now. */
+  async serves(podUid: string, signal: AbortSignal): Promise<boolean> {
+    const followed = this.#followed.get(podUid);
+    const answer =
+      followed && (await this.#send(followed, { path: '/readyz', timeoutMs: ANSWER_MS_MAX }, signal));
+    return answer?.kind === 'answered' && answer.status === 200;
+  }
+
   #start(pod: FollowedPod): Followed {
     const followed: Followed = {
       ...pod,

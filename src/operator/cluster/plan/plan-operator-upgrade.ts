@@ -15,6 +15,7 @@ import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
 import { isOwnPodWaitReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
+import { haveSamePods } from './configuration.ts';
 import { isMigrating } from './plan-migration.ts';
 import { isIdle, isRollingOut, isTooSmallToRoll } from './plan-rollout.ts';
 import { volumesToDelete } from './volumes-to-delete-after-scale-down.ts';
@@ -96,14 +97,15 @@ function isFailing(observed: ObservedCluster, msInTurn: number): boolean {
 }
 
 /** Returns whether the StatefulSet must change for another operation, or the upgrade would replace no Pod. */
-function hasOtherWork(observed: ObservedCluster, { size, rollout }: ClusterPlan): boolean {
-  const { statefulSet, record } = observed;
+function hasOtherWork(observed: ObservedCluster, { size, rollout, configuration }: ClusterPlan): boolean {
+  const { statefulSet } = observed;
+  const applied = statefulSet?.configurations?.applied;
   return (
     size.replicas !== statefulSet?.replicas ||
+    (applied !== undefined && !haveSamePods(configuration, applied)) ||
     String(volumesToDelete(observed, size.replicas)) !== String(statefulSet.volumesToDelete) ||
     isRollingOut(rollout) ||
     formationOf(observed) !== 'Formed' ||
-    (record.kind === 'present' && record.restores?.active !== undefined) ||
     isMigrating(observed) ||
     // A larger cluster has too few voters only while a member rejoins.
     (isTooSmallToRoll(observed) && size.replicas < FAULT_TOLERANT_VOTERS_MIN)

@@ -1,12 +1,10 @@
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
-import { isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { SizePlan } from '../../../cluster/scale-down.ts';
 import { blocked, planReturn, planScaleDown } from '../../../cluster/scale-down.ts';
-import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
+import { type EtcdVersion, formatEtcdVersion } from '../../../model/etcd-version.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isTooSmallToRoll } from './plan-rollout.ts';
 
 /**
  * Plans the replica count. The StatefulSet normally gets the desired size immediately, and the agents join and leave
@@ -16,13 +14,13 @@ import { isTooSmallToRoll } from './plan-rollout.ts';
  * - No single step below a quorum of the listed voters. If the preStop hooks fail to remove their members, the
  *   remaining members must be able to remove them.
  * - A voter that was not removed gets its Pod back if the quorum needs its vote.
- * - No scaling while members run two versions, unless the rollout is waiting for a departing member.
+ * - No scale-down that would complete a reverted upgrade, by removing the last members of the older version.
  * - After hibernation, all members start again before a smaller size takes effect.
  * - Until the user has decided what to do with old data, every volume has a Pod that reports its contents.
  *
  * Size 0 is hibernation. It removes no member, so it is always safe.
  */
-export function planReplicaCount(observed: ObservedCluster, isVersionRolling: boolean): SizePlan {
+export function planReplicaCount(observed: ObservedCluster, version: EtcdVersion): SizePlan {
   const desired = desiredSizeOf(observed);
   const current = observed.statefulSet?.replicas ?? 0;
   if (desired > 0 && formationOf(observed) === 'Blocked') {
@@ -41,19 +39,17 @@ export function planReplicaCount(observed: ObservedCluster, isVersionRolling: bo
     return planStart(observed, desired);
   }
 
-  const shrunk = desired < current ? planScaleDown(observed, current, desired) : { replicas: desired };
-  if (shrunk.blocked !== undefined && shrunk.replicas === current) {
-    return shrunk;
+  if (desired > current) {
+    return { replicas: desired };
   }
-  const hasMixedVersions = isVersionRolling && formationOf(observed) === 'Formed';
-  if (hasMixedVersions && !unblocksRollout(observed, desired)) {
-    return blocked(
-      current,
-      'UpgradeUnderWay',
-      `Waiting for all members to run the same etcd version before scaling from ${current} to ${desired}.`,
-    );
-  }
-  return shrunk;
+
+  const remaining = observed.pods.filter(({ ordinal }) => ordinal < desired);
+  const areAllNewer =
+    remaining.length > 0 && remaining.every((pod) => (pod.version?.minor ?? 0) > version.minor);
+  const message = `Waiting for a remaining member to return to etcd ${formatEtcdVersion(version)} before scaling from ${current} to ${desired}.`;
+  return areAllNewer && formationOf(observed) === 'Formed'
+    ? blocked(current, 'UpgradeUnderWay', message)
+    : planScaleDown(observed, current, desired);
 }
 
 /**
@@ -92,18 +88,4 @@ function sizeBefore(observed: ObservedCluster): number {
   return source === 'none'
     ? sizeOfClaims(observed)
     : Math.max(-1, ...members.filter(mayVote).map(({ ordinal }) => ordinal ?? -1)) + 1;
-}
-
-/** Returns whether scaling unblocks the rollout, which is waiting for a departing member or for more members. */
-function unblocksRollout(observed: ObservedCluster, desired: number): boolean {
-  const current = observed.statefulSet?.replicas ?? 0;
-  if (desired > current && isTooSmallToRoll(observed)) {
-    return true;
-  }
-  return ordinalsOf(current)
-    .slice(desired)
-    .some((ordinal) => {
-      const pod = observed.pods.find((each) => each.ordinal === ordinal);
-      return pod === undefined || !isHealthyVoter(observed, pod);
-    });
 }

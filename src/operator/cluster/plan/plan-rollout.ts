@@ -88,6 +88,35 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
   return { kind: 'waiting', message: `${pendingText(due)} to be replaced; ${waits}.`, ...again };
 }
 
+/** Returns the rollout without a replacement, for this reason. With `except`, an unusable Pod is still replaced. */
+export function holdRollout(
+  rollout: RolloutPlan,
+  message: string,
+  except?: (pod: ObservedPod) => boolean,
+): RolloutPlan {
+  return rollout.kind === 'replace' && except?.(rollout.pod) !== true
+    ? { kind: 'waiting', message }
+    : rollout;
+}
+
+/**
+ * Plans the rollout while a restore has stopped the members. Only a Pod that Kubernetes cannot run is replaced, and
+ * never one that may have ephemeral data.
+ */
+export function planRolloutDuringRestore(observed: ObservedCluster): RolloutPlan {
+  const rollout = planRollout(observed);
+  const stuck = observed.pods.find(
+    ({ revision, problem, deleting, nodeName }) =>
+      revision !== observed.statefulSet?.updateRevision &&
+      problem !== undefined &&
+      !deleting &&
+      (nodeName === undefined || !isEphemeral(observed)),
+  );
+  return stuck !== undefined && isRollingOut(rollout)
+    ? replace(stuck, OUTDATED, 'The Pod cannot run, and the restore waits for it')
+    : holdRollout(rollout, 'Waiting for the restore to finish.');
+}
+
 /** The purpose of a replacement, as a phrase that follows the Pod name. */
 const OUTDATED = 'to apply the current Pod template';
 const TOO_OLD = 'to convert the etcd 3.5 entries in its WAL';

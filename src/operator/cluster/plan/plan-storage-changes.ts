@@ -158,9 +158,11 @@ export function bytesWhileGrowing({ cluster, claims, statefulSet }: ObservedClus
  * Returns a sentence that names the volumes that are still smaller than their PVCs request, or undefined if there are
  * none.
  */
-export function volumesGrowing({ claims }: ObservedCluster): string | undefined {
+export function volumesGrowing({ claims, statefulSet }: ObservedCluster): string | undefined {
+  // A file system grows only while a Pod has mounted its volume.
   const small = claims.filter(
-    ({ deleting, requestedBytes, capacityBytes }) =>
+    ({ ordinal, deleting, requestedBytes, capacityBytes }) =>
+      ordinal < (statefulSet?.replicas ?? 0) &&
       !deleting &&
       capacityBytes !== undefined &&
       requestedBytes !== undefined &&

@@ -1,7 +1,12 @@
 /** Plans the switch to or from TLS. The switch takes several steps, and each step is rolled out to all Pods. */
 
 import type { SecuritySpec } from '../../../api/types/security-spec.ts';
+import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
+import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
+import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, type TlsMode, tlsGoalOf } from '../../../resources/tls-mode.ts';
+import { CLIENT_RELOAD_MS } from '../../tls/plan-ca-rotation.ts';
 
 export type TlsView = {
   readonly security: SecuritySpec | undefined;
@@ -9,8 +14,8 @@ export type TlsView = {
   readonly template: TlsMode | null;
   /** Whether every Pod has the current template, and every member serves under its URL in the member list. */
   readonly isSettled: boolean;
-  /** The modes of the existing Pods. */
-  readonly modes: readonly TlsMode[];
+  /** The last mode in which all members served. */
+  readonly served: TlsMode | undefined;
   /** Whether every member has accepted both TLS and plaintext for long enough for clients to switch. */
   readonly haveClientsHadTime: boolean;
   /**
@@ -36,7 +41,7 @@ const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
 /**
  * Plans the next TLS mode. A new cluster starts in the desired mode. A running cluster takes the next step only after
  * every member has completed the previous step and clients have had time to switch. That way, every member accepts
- * connections from the first member that advances (F82). An incomplete step can be rolled back immediately, because the
+ * connections from the first member that advances (F82). The return from an incomplete step never waits, because the
  * step may be the reason that members fail.
  */
 export function planTls(view: TlsView): TlsPlan {
@@ -47,33 +52,45 @@ export function planTls(view: TlsView): TlsPlan {
     return { mode: goal, goal, isForClients };
   }
   const next = nextMode(view, template, goal);
-  const mayGo = view.isSettled || isRollback(view.modes, template, next);
-  return { mode: mayGo && !isForClients ? next : template, goal, isForClients };
+  if (view.served !== undefined && isSameMode(next, view.served) && !isSameMode(next, template)) {
+    return { mode: next, goal, isForClients: false };
+  }
+  return { mode: view.isSettled && !isForClients ? next : template, goal, isForClients };
 }
 
-/**
- * Returns whether `next` undoes an incomplete step: some Pods still have that mode, and all others have the template's.
- */
-function isRollback(modes: readonly TlsMode[], template: TlsMode, next: TlsMode): boolean {
-  return (
-    modes.some((mode) => isSameMode(mode, next)) &&
-    modes.every((mode) => isSameMode(mode, next) || isSameMode(mode, template))
-  );
+export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined): TlsView {
+  const { statefulSet, pods, cluster, nowMs } = observed;
+  // The Pods outlive a StatefulSet that is re-created.
+  const template = isBeforeFirstStart(observed) ? null : ((statefulSet ?? pods[0])?.tls ?? null);
+  return {
+    security: cluster.spec.security,
+    template,
+    isSettled: isSettled(observed),
+    // Without a record, the Pods that an unfinished step has not reached yet show the previous mode.
+    served: served ?? pods.find(({ tls }) => template !== null && !isSameMode(tls, template))?.tls,
+    haveClientsHadTime: nowMs >= clientSwitchDeadlineMs(observed),
+    mayAuthBeOn: mayAuthBeOn(observed),
+  };
+}
+
+/** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */
+export function clientSwitchDeadlineMs({ pods }: ObservedCluster): number {
+  return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENT_RELOAD_MS;
 }
 
 export function isSameMode(one: TlsMode, other: TlsMode): boolean {
   return one.client === other.client && one.peer === other.peer;
 }
 
-function nextMode({ mayAuthBeOn }: TlsView, template: TlsMode, goal: TlsMode): TlsMode {
+function nextMode(view: TlsView, template: TlsMode, goal: TlsMode): TlsMode {
   return {
-    client: nextClientMode(template.client, goal.client, mayAuthBeOn),
+    client: nextClientMode(template.client, goal.client, view.mayAuthBeOn),
     peer: stepTowards(PEER_STEPS, template.peer, goal.peer),
   };
 }
 
-function nextClientMode(from: ClientMode, goal: ClientMode, mayAuthBeOn: boolean): ClientMode {
-  if (goal === 'plain' && mayAuthBeOn) {
+function nextClientMode(from: ClientMode, goal: ClientMode, needsTls: boolean): ClientMode {
+  if (goal === 'plain' && needsTls) {
     return from;
   }
   // Agents in the mode `optional` use only TLS, so that mode must never run next to a plain member.

@@ -1,5 +1,6 @@
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
 import {
   formatHealthGaps,
   type HealthGap,
@@ -32,36 +33,40 @@ export type VersionPlan = {
   readonly restart?: readonly ObservedPod[];
 };
 
-type VersionReason = 'StepNotSupported' | 'ScalingUnderWay' | 'MembersUnhealthy' | 'LogsTooOld';
+type VersionReason = 'StepNotSupported' | 'ScalingUnderWay' | 'MembersUnhealthy' | 'LogsTooOld' | 'BackingUp';
 
 /** The version does not cause a Pod to be unschedulable, so another version does not help. */
 const UNSCHEDULABLE = 'Unschedulable';
 
 /**
- * Plans the template's version. The version changes when etcd supports the step and the cluster is fully healthy at its
- * desired size. The change does not wait if the cluster was never formed, if it is hibernated, if another version is
- * being rolled out, or if the only missing members are Pods that Kubernetes cannot run. In the last two cases, the new
- * version is treated as a correction.
+ * Plans the template's version. A minor upgrade cannot be undone, so it waits until the cluster is fully healthy at its
+ * desired size. Every other change is applied at once, including the return from an upgrade that has not completed.
+ *
+ * @param mayRepair whether the version is the only part of the template that can explain Pods that do not start
  */
-export function planVersion(observed: ObservedCluster): VersionPlan {
+export function planVersion(observed: ObservedCluster, mayRepair = true): VersionPlan {
   const template = observed.statefulSet?.templateVersion;
   const running = lowestVersion(observed);
   const from = dataVersion(observed, running);
   const requested = parseEtcdVersion(observed.cluster.spec.version ?? DEFAULT_ETCD_VERSION);
   const current = usableTemplateVersion(template, from) ?? requested ?? PLACEHOLDER_VERSION;
   const desired = requested ?? current;
+  const held = { version: current, desiredVersion: desired, running };
+
   const step = from === undefined ? { kind: 'none' as const } : checkVersionChange(from, desired);
   if (step.kind === 'blocked') {
-    const blocked = { reason: 'StepNotSupported' as const, message: step.message };
-    return { version: current, desiredVersion: desired, running, blocked };
+    return { ...held, blocked: { reason: 'StepNotSupported', message: step.message } };
   }
-  if (from === undefined || isSameVersion(current, desired)) {
-    return { version: desired, desiredVersion: desired, running };
+  if (from === undefined || desired.minor === current.minor) {
+    return { ...held, version: desired };
   }
-  const blocked = whyNotNow(observed, desired, running !== undefined);
-  return blocked === undefined
-    ? convertWalsFirst(observed, { version: current, desiredVersion: desired, running })
-    : { version: current, desiredVersion: desired, running, blocked };
+
+  const isUpgrade = desired.minor > current.minor;
+  const blocked = isUpgrade ? whyNotUpgrade(observed, desired, mayRepair) : whyNotReturn(observed, desired);
+  if (blocked !== undefined) {
+    return { ...held, blocked };
+  }
+  return isUpgrade ? convertWalsFirst(observed, held) : { ...held, version: desired };
 }
 
 /**
@@ -97,20 +102,6 @@ function usableTemplateVersion(
   return isSupported ? (template ?? from) : from;
 }
 
-/**
- * Returns whether some Pods were created for a different version than the template's, so that members run two versions.
- */
-export function isVersionRolling({ statefulSet, pods }: ObservedCluster): boolean {
-  const template = statefulSet?.templateVersion;
-  return (
-    template !== undefined &&
-    pods.some(
-      ({ ordinal, version }) =>
-        ordinal < (statefulSet?.replicas ?? 0) && version !== undefined && !isSameVersion(version, template),
-    )
-  );
-}
-
 /** Returns the template's version if the plan changes it. */
 export function versionToReplace(
   { statefulSet }: ObservedCluster,
@@ -127,24 +118,22 @@ function isSameVersion(a: EtcdVersion, b: EtcdVersion): boolean {
 /** A placeholder that is never deployed: if the version is invalid, no objects are created (see `whyBlocked`). */
 const PLACEHOLDER_VERSION: EtcdVersion = { major: 3, minor: SUPPORTED_MINORS[0], patch: 0 };
 
-function whyNotNow(
+function whyNotUpgrade(
   observed: ObservedCluster,
   desired: EtcdVersion,
-  isKnown: boolean,
+  mayRepair: boolean,
 ): VersionPlan['blocked'] {
   const size = desiredSizeOf(observed);
-  const replicas = observed.statefulSet?.replicas ?? 0;
-  const isHibernated = size === 0 && replicas === 0;
   const gaps = healthGapsOf(observed);
-  if (isVersionRolling(observed) || (isHibernated && isKnown) || mayVersionFixPods(gaps)) {
-    return undefined;
-  }
   const to = formatEtcdVersion(desired);
-  if (isHibernated) {
-    const message = `Waiting to change the version to ${to} until the cluster resumes from hibernation and the members report their current version.`;
+  if (size === 0) {
+    const message = `Waiting to change the version to ${to} until the cluster has resumed from hibernation on its current version.`;
     return { reason: 'MembersUnhealthy', message };
   }
-  if (size !== replicas || observed.pods.some(({ ordinal }) => ordinal >= size)) {
+  if (mayRepair && mayVersionFixPods(gaps)) {
+    return undefined;
+  }
+  if (size !== observed.statefulSet?.replicas || observed.pods.some(({ ordinal }) => ordinal >= size)) {
     const message = `Waiting for the cluster to scale to size ${size} before changing the version to ${to}.`;
     return { reason: 'ScalingUnderWay', message };
   }
@@ -154,6 +143,27 @@ function whyNotNow(
         reason: 'MembersUnhealthy',
         message: `Waiting for ${formatHealthGaps(gaps)} before changing the version to ${to}. Every member must be a healthy voter first.`,
       };
+}
+
+/**
+ * etcd completes an upgrade as soon as its last member has started, which the reports show a moment later. The older
+ * version could not start after that.
+ */
+function whyNotReturn(observed: ObservedCluster, desired: EtcdVersion): VersionPlan['blocked'] {
+  const { members: listed, source } = membershipOf(observed);
+  const members = source === 'none' ? observed.pods : listed;
+  const mayHaveUpgraded = ({ name }: { readonly name: string }): boolean =>
+    observed.pods.some(
+      (pod) =>
+        pod.name === name &&
+        (pod.version?.minor ?? 0) > desired.minor &&
+        pod.etcdRuns &&
+        !isStuck(observed, pod),
+    );
+  const message = `Every member has started on the newer version. Waiting for them to report whether a return to ${formatEtcdVersion(desired)} is still possible.`;
+  return members.length > 0 && members.every(mayHaveUpgraded)
+    ? { reason: 'MembersUnhealthy', message }
+    : undefined;
 }
 
 /**

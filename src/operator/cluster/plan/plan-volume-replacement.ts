@@ -6,8 +6,7 @@
 
 import { SKIP_VOLUME_CHECK_ANNOTATION } from '../../../api/annotations.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
-import type { EtcdClusterSpec } from '../../../api/types/etcd-cluster.ts';
-import { replacesVolumes, storageClassOf, volumeSizeOf } from '../../../api/validation/storage-rules.ts';
+import { replacesVolumes, storageClassOf } from '../../../api/validation/storage-rules.ts';
 import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
@@ -29,17 +28,23 @@ import type {
   ObservedPod,
   ObservedVolumeCheck,
 } from '../../../resources/read/observed-cluster.ts';
+import { volumeBytesOf } from './configuration.ts';
 import { isMigrating } from './plan-migration.ts';
 
-type VolumeReplacement =
+export type VolumeReplacement =
   | { readonly kind: 'none' }
   | { readonly kind: 'waiting'; readonly message: string }
   | { readonly kind: 'unsafe'; readonly message: string }
   /** A new volume must pass a check first. */
   | { readonly kind: 'check'; readonly message: string }
   /** The StatefulSet must get the new PVC template first. */
-  | { readonly kind: 'template'; readonly message: string }
-  | { readonly kind: 'replace'; readonly claim: ObservedClaim; readonly pod: ObservedPod }
+  | { readonly kind: 'template'; readonly message: string; readonly isRepair: boolean }
+  | {
+      readonly kind: 'replace';
+      readonly claim: ObservedClaim;
+      readonly pod: ObservedPod;
+      readonly isRepair: boolean;
+    }
   /** The PVC is already being deleted, and its Pod keeps it in use. */
   | { readonly kind: 'release'; readonly pod: ObservedPod }
   /** The Pod was created while its previous PVC still existed, and Kubernetes has not created a new one. */
@@ -56,7 +61,7 @@ const QUOTA_SHARE_MAX = 0.8;
 /** Returns why the members must not be configured for the smaller volumes, or undefined if their data fits. */
 export function whyDataDoesNotFit(observed: ObservedCluster): string | undefined {
   const { spec } = observed.cluster;
-  const bytes = desiredBytesOf(spec);
+  const bytes = volumeBytesOf(spec);
   if (
     !(replacesVolumes(spec) || (observed.claimTemplate?.requestedBytes ?? 0) > bytes) ||
     !observed.claims.some(
@@ -90,9 +95,11 @@ export function planVolumeReplacement(observed: ObservedCluster): VolumeReplacem
   );
   if (hasOutdatedTemplate(observed)) {
     // A member without a usable volume has nothing to lose, and may hold the quota that the check would need.
-    if (unclaimed.length > 0 || due.some((each) => each.isDisposable) || isNewVolumeChecked(observed)) {
+    const isRepair = unclaimed.length > 0 || due.some((each) => each.isDisposable);
+    if (isRepair || isNewVolumeChecked(observed)) {
       return {
         kind: 'template',
+        isRepair,
         message: 'Waiting to re-create the StatefulSet with the new volume settings.',
       };
     }
@@ -130,7 +137,9 @@ function planNextVolume(observed: ObservedCluster, due: readonly OutdatedVolume[
     return { kind: why.kind, message: `${pending}; ${why.clause}.` };
   }
   if (!claim.deleting) {
-    return isDisposable || isNewVolumeChecked(observed) ? { kind: 'replace', pod, claim } : CHECK;
+    return isDisposable || isNewVolumeChecked(observed)
+      ? { kind: 'replace', pod, claim, isRepair: isDisposable }
+      : CHECK;
   }
   return pod.deleting || pod.nodeName === undefined
     ? { kind: 'waiting', message: `${pending}; waiting for PVC ${claim.name} to be deleted.` }
@@ -172,10 +181,6 @@ type OutdatedVolume = {
   readonly isDisposable: boolean;
 };
 
-function desiredBytesOf({ storage }: EtcdClusterSpec): number {
-  return Math.ceil(parseQuantity(volumeSizeOf(storage)) ?? 0);
-}
-
 /** Identifies the spec and the PVCs, so that each check permits one deletion, for the spec that was checked. */
 export function volumeCheckSubjectOf({ cluster: { metadata }, claims }: ObservedCluster): string {
   const uids = claims.filter(({ deleting }) => !deleting).map(({ uid }) => uid);
@@ -205,7 +210,7 @@ function hasOutdatedTemplate({ cluster: { spec }, claimTemplate }: ObservedClust
   return (
     claimTemplate !== undefined &&
     (claimTemplate.storageClassName !== storageClassOf(spec.storage) ||
-      claimTemplate.requestedBytes > desiredBytesOf(spec))
+      claimTemplate.requestedBytes > volumeBytesOf(spec))
   );
 }
 
@@ -248,7 +253,7 @@ function differsFromSpec(
   all: readonly ObservedClaim[],
 ): 'yes' | 'no' | 'maybe' {
   const { spec } = observed.cluster;
-  if ((claim.requestedBytes ?? 0) > desiredBytesOf(spec)) {
+  if ((claim.requestedBytes ?? 0) > volumeBytesOf(spec)) {
     return 'yes';
   }
   const named = storageClassOf(spec.storage);

@@ -1,13 +1,12 @@
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import type { AppliedObject } from '../../../resources/applied-object-types.ts';
-import { clusterObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
-import { appliedKindOf, CRON_JOB, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
+import { supportingObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
+import { appliedKindOf, CRON_JOB } from '../../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../../resources/labels.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from '../../../resources/maintenance/defrag-settings.ts';
-import { networkPolicies } from '../../../resources/network-policy.ts';
-import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { statefulSet } from '../../../resources/stateful-set.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import { isNameTaken } from '../../objects/applied-objects.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
@@ -27,37 +26,62 @@ import {
 const DELETION_SEEN_MS = 5_000;
 
 /**
- * Applies every object of the cluster. The StatefulSet is applied last, with the planned size, unless the cluster waits
- * for its turn in an operator upgrade.
+ * Applies the objects that the members need in order to start. A new cluster needs all objects, so that it does not
+ * start under a name that is taken.
  */
-export const applyObjects: ReconcileStep = async (context, signal) => {
+export const applyMemberObjects: ReconcileStep = (context, signal) => {
+  const isNew = context.observed.statefulSet === undefined && context.observed.pods.length === 0;
+  const objects = objectsOf(context).filter((object) => isNew || !isForClients(context, object));
+  // A RoleBinding is applied only after its Role and its ServiceAccount have turned out to be the cluster's own.
+  const stages = [false, true].map((isLast) =>
+    objects.filter(({ kind }) => (kind === 'RoleBinding') === isLast),
+  );
+  return runForEach(stages, (stage) => applyAll(context, stage, signal));
+};
+
+/** Applies the objects on which no member depends, so that a mistake in them holds nothing else back. */
+export const applyClientObjects: ReconcileStep = async (context, signal) =>
+  context.observed.statefulSet === undefined
+    ? CONTINUE
+    : applyAll(
+        context,
+        objectsOf(context).filter((object) => isForClients(context, object)),
+        signal,
+      );
+
+function isForClients({ resolved: { names } }: ReconcileContext, { kind, metadata }: AppliedObject): boolean {
+  return kind === 'PodDisruptionBudget' || (kind === 'Service' && metadata.name === names.clientService);
+}
+
+function objectsOf({ resolved, plan }: ReconcileContext): readonly AppliedObject[] {
+  return supportingObjects(resolved, plan.size.replicas).filter(({ kind }) => kind !== CRON_JOB.kind);
+}
+
+async function applyAll(
+  context: ReconcileContext,
+  objects: readonly AppliedObject[],
+  signal: AbortSignal,
+): Promise<ReconcileStepResult> {
+  const results = await Promise.all(objects.map((object) => applyOne(context, object, signal)));
+  return results.find((end) => end.kind !== 'continue') ?? CONTINUE;
+}
+
+/** Applies the StatefulSet with the record of its configuration, unless the cluster waits for its turn in an operator upgrade. */
+export const applyStatefulSet: ReconcileStep = async (context, signal) => {
   const { observed, plan, resolved, upgrade } = context;
+  if (upgrade === undefined || 'queued' in upgrade) {
+    return CONTINUE;
+  }
   const { replicas } = plan.size;
-  const options = {
+  const set = statefulSet(resolved, {
     replicas,
     claimTemplates: observed.claimTemplates,
     volumesToDelete: volumesToDelete(observed, replicas),
     triedAt: triedAtOf(observed),
-    appliedBy: 'appliedBy' in upgrade ? upgrade.appliedBy : undefined,
-  };
-  const objects = clusterObjects(resolved, options);
-  // A RoleBinding is applied only after its Role and its ServiceAccount have turned out to be the cluster's own.
-  const stages = [
-    objects.filter(({ kind }) => ![CRON_JOB.kind, 'RoleBinding', STATEFUL_SET.kind].includes(kind)),
-    objects.filter(({ kind }) => kind === 'RoleBinding'),
-    'queued' in upgrade ? [] : objects.slice(-1),
-  ];
-  return runForEach(stages, async (stage) => {
-    const results = await Promise.all(stage.map((object) => applyOne(context, object, signal)));
-    return results.find((end) => end.kind !== 'continue') ?? CONTINUE;
+    appliedBy: upgrade.appliedBy,
+    configurations: { applied: plan.configuration, served: plan.served },
   });
-};
-
-/** A restore that has stopped the members may be waiting for a connection that only these policies allow. */
-export const applyPoliciesForRestore: ReconcileStep = (context, signal) => {
-  const { observed, resolved } = context;
-  const isDue = isFrozenForRestore(observed) && resolved.spec.security?.networkPolicy === true;
-  return runForEach(isDue ? networkPolicies(resolved) : [], (policy) => applyOne(context, policy, signal));
+  return applyOne(context, set, signal);
 };
 
 /** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */
@@ -79,8 +103,8 @@ export const applyDefragSchedule: ReconcileStep = async (context, signal) => {
  */
 const POD_CREATION_RETRY_MS = 60_000;
 
-function triedAtOf({ statefulSet, pods, nowMs }: ObservedCluster): string | undefined {
-  return statefulSet?.problem === undefined || pods.length >= statefulSet.replicas
+function triedAtOf({ statefulSet: set, pods, nowMs }: ObservedCluster): string | undefined {
+  return set?.problem === undefined || pods.length >= set.replicas
     ? undefined
     : timestampOf(Math.floor(nowMs / POD_CREATION_RETRY_MS) * POD_CREATION_RETRY_MS);
 }

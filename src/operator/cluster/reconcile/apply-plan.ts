@@ -1,24 +1,28 @@
-/** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
+/** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and the connection Secrets. */
 
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { memberLabelsOf } from '../../../resources/pod-template.ts';
-import { resolveSpec, specForVersion } from '../../../resources/resolve-spec.ts';
+import { resolveSpec } from '../../../resources/resolve-spec.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { type ClusterPlan, type Obstacles, planCluster } from '../plan/cluster-plan.ts';
+import { withSpec } from '../plan/configuration.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import { bytesWhileGrowing } from '../plan/plan-storage-changes.ts';
 import {
+  applyClientObjects,
   applyDefragSchedule,
-  applyObjects,
-  applyPoliciesForRestore,
+  applyMemberObjects,
+  applyStatefulSet,
   removeSurplus,
 } from './apply-objects.ts';
 import { checkNewVolume } from './check-new-volume.ts';
+import { backUpBeforeUpgrade, checkSigningKey, obstacleOf } from './find-obstacles.ts';
 import { ensureClusterFinalizer, ensureRecord } from './initialize-cluster.ts';
 import {
   type ClusterTlsOutcome,
   type ReconcileCertificatesDeps,
   reconcileClusterCertificates,
+  resolveTls,
 } from './reconcile-certificates.ts';
 import {
   type ClusterAuthOutcome,
@@ -39,9 +43,9 @@ import {
   replaceVolumes,
 } from './replace-volumes.ts';
 import { awaitRestore, beginRecovery, freezeForRestore } from './restore-steps.ts';
-import { backUpBeforeUpgrade, checkSigningKey, rollOut } from './rollout.ts';
+import { rollOut } from './rollout.ts';
 import type { NamedStep, ReconcileContext, StepsOutcome } from './run-reconcile-steps.ts';
-import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
+import { blockedBy, CONTINUE, runSteps } from './run-reconcile-steps.ts';
 import { spreadCommonMetadata } from './spread-common-metadata.ts';
 import { applyOldDataDecision, confirmNewVolumes, recordAppliedIndexes } from './update-formation-record.ts';
 import type { UpgradeDecision, UpgradeTurns } from './upgrade-turns.ts';
@@ -53,92 +57,171 @@ export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 
 };
 
 export type ClusterPlanOutcome = StepsOutcome & {
+  readonly isBlocked?: boolean;
+  readonly obstacles?: Obstacles;
   /** Undefined if the reconcile stopped before this step. */
   readonly tls?: ClusterTlsOutcome | undefined;
   readonly auth?: ClusterAuthOutcome;
-  readonly upgrade?: UpgradeDecision;
+  readonly upgrade?: UpgradeDecision | undefined;
 };
 
-/**
- * The order ensures that every object finds its dependencies, and that agents find a formation record. Volume expansion
- * and the defragmentation schedule come last, because they may fail permanently.
- */
-const STEPS: readonly NamedStep<ReconcileContext>[] = [
+type Steps = readonly NamedStep<ReconcileContext>[];
+
+/** Every other step needs these: the objects must find their owner, and the agents a formation record. */
+const FOUNDATION: Steps = [
   ['claim', ensureClusterFinalizer],
   ['formation-record', ensureRecord],
   ['restore', awaitRestore],
-  ['recovery', beginRecovery],
-  ['old-data', applyOldDataDecision],
-  ['policies', applyPoliciesForRestore],
-  ['restore', freezeForRestore],
-  ['signing-key', checkSigningKey],
-  ['storage', correctStorage],
-  ['claim-template', replaceClaimTemplate],
-  ['claims', createMemberPvcs],
-  ['backup-before-upgrade', backUpBeforeUpgrade],
-  ['objects', applyObjects],
-  ['surplus', removeSurplus],
-  ['roll-out', rollOut], // prose-check: allow
-  ['migration-owner', reconcileMigrationOwner],
-  ['migration', advanceMigration],
-  ['scaled-volumes', deleteScaledVolumes],
-  ['claims-kept', protectPvcsFromPruning],
-  ['lost-nodes', replaceLostVolume],
-  ['replace-volumes', replaceVolumes],
-  ['volumes', growVolumes],
-  ['new-volumes', confirmNewVolumes],
-  ['defrag', applyDefragSchedule],
 ];
 
-/** Runs the steps. Each step does what is possible now, and the next reconcile does the rest. */
+const STATEFUL_SET_STEP = 'stateful-set';
+
+/**
+ * Each list is a chain in which a step needs the steps before it. The chains are independent, so a step that waits or
+ * fails stops only its own chain. The planner decides the order of the changes; the first chain that has stopped only
+ * decides what the status shows.
+ */
+const CHAINS: readonly Steps[] = [
+  [['recovery', beginRecovery]],
+  [
+    ['old-data', applyOldDataDecision],
+    ['storage', correctStorage],
+    ['claim-template', replaceClaimTemplate],
+    ['claims', createMemberPvcs],
+    ['objects', applyMemberObjects],
+    [STATEFUL_SET_STEP, applyStatefulSet],
+    ['surplus', removeSurplus],
+    ['roll-out', rollOut], // prose-check: allow
+    ['restore', freezeForRestore],
+    ['migration-owner', reconcileMigrationOwner],
+    ['migration', advanceMigration],
+    ['scaled-volumes', deleteScaledVolumes],
+    ['lost-nodes', replaceLostVolume],
+    ['replace-volumes', replaceVolumes],
+    ['new-volumes', confirmNewVolumes],
+  ],
+  [['client-objects', applyClientObjects]],
+  [['claims-kept', protectPvcsFromPruning]],
+  [['volumes', growVolumes]],
+  [['defrag', applyDefragSchedule]],
+  [['applied-indexes', recordAppliedIndexes]],
+  [['common-metadata', spreadCommonMetadata]],
+  [['volume-check', checkNewVolume]],
+];
+
+/** Plans and applies the next configuration. Each step does what is possible now, and the next reconcile does the rest. */
 export async function applyClusterPlan(
   deps: ApplyClusterPlanDeps,
   observed: ClusterObservation,
-  plan: ClusterPlan,
+  unbuildable: Obstacles['spec'],
   signal: AbortSignal,
 ): Promise<ClusterPlanOutcome> {
-  const { name, namespace, uid, cluster } = observed;
-  const { version } = plan.version;
-  const tls = await reconcileClusterCertificates(deps.certificates, observed, version, signal);
-  if (tls.resolved === undefined) {
-    // Pods without certificates could not join the cluster, so nothing is created. Existing Pods keep running.
-    const { problem } = tls.result;
-    const end: ReconcileStepResult =
-      problem === undefined
-        ? { kind: 'failed', why: 'the certificates are not available' }
-        : blockedBy(problem);
-    return { tls, step: 'certificates', end };
+  const draft = planCluster(observed, { spec: unbuildable });
+  const goal = draft.blocked === undefined ? observed : withSpec(observed, draft.configuration.spec);
+  const tls = await reconcileClusterCertificates(deps.certificates, goal, draft, signal);
+
+  const { plan, results, ...changes } =
+    draft.blocked === undefined
+      ? await applyChanges(deps, observed, draft, tls, signal)
+      : { plan: draft, results: [], isBlocked: true };
+
+  // Clients keep their access regardless of the changes, because etcd may be serving anyway.
+  const isReachable = resolveTls(plan.tls.mode, tls) !== undefined;
+  const auth = isReachable ? await reconcileClusterAuth(deps, goal, plan, signal) : undefined;
+  const end =
+    auth === undefined ? CONTINUE : await reconcileConnections(deps, goal, plan, { tls, auth }, signal);
+
+  const stopped = findStopped([...results, { step: 'connection-secrets', end }]);
+  return { ...changes, tls, ...(auth && { auth }), ...stopped };
+}
+
+type Changes = Pick<ClusterPlanOutcome, 'obstacles' | 'upgrade'> & {
+  readonly plan: ClusterPlan;
+  readonly results: readonly StepsOutcome[];
+};
+
+/** Finds out which parts of the draft cannot be applied now, and applies the others. */
+async function applyChanges(
+  deps: ApplyClusterPlanDeps,
+  observed: ClusterObservation,
+  draft: ClusterPlan,
+  tls: ClusterTlsOutcome,
+  signal: AbortSignal,
+): Promise<Changes> {
+  const unavailable = tls.available === undefined ? tls.result?.problem : undefined;
+  const checks = [
+    { step: 'certificates', end: unavailable === undefined ? CONTINUE : blockedBy(unavailable) },
+    { step: 'signing-key', end: await checkSigningKey({ ...deps, observed }, signal) },
+  ];
+  const [ofTls, template] = checks.map(({ end }) => obstacleOf(end));
+  if (observed.statefulSet === undefined && (ofTls ?? template) !== undefined) {
+    // The Pods of a new cluster could not start, so nothing is created.
+    return { plan: draft, results: checks };
   }
 
-  const spec = specForVersion(cluster.spec, version, observed.statefulSet?.templateImage);
+  const version = template ? undefined : await backUpBeforeUpgrade({ ...deps, observed }, draft, signal);
+  const apply = async (obstacles: Obstacles): Promise<Changes> => {
+    const plan = Object.values(obstacles).some(Boolean) ? planCluster(observed, obstacles) : draft;
+    const { results, upgrade } = await runChains(deps, observed, plan, tls, signal);
+    return { plan, obstacles, upgrade, results: [...checks, ...results] };
+  };
+  const changes = await apply({ tls: ofTls, template, version });
+
+  // If Kubernetes rejects the new template, the rest of the StatefulSet is applied with the previous template.
+  const end = changes.results.find(({ step }) => step === STATEFUL_SET_STEP)?.end;
+  const rejection = end?.kind === 'failed' ? end.problem : undefined;
+  return rejection === undefined ||
+    template !== undefined ||
+    observed.statefulSet?.configurations === undefined
+    ? changes
+    : { ...(await apply({ tls: ofTls, template: rejection })), results: changes.results };
+}
+
+async function runChains(
+  deps: ApplyClusterPlanDeps,
+  observed: ClusterObservation,
+  plan: ClusterPlan,
+  tls: ClusterTlsOutcome,
+  signal: AbortSignal,
+): Promise<Pick<Changes, 'results' | 'upgrade'>> {
+  const { name, namespace, uid } = observed;
+  const { spec } = plan.configuration;
+  const encryption = resolveTls(plan.configuration.tls, tls);
+  if (encryption === undefined) {
+    return { results: [] };
+  }
+
+  const labels = memberLabelsOf({ name, version: plan.version.version, isManaged: true }, spec);
   const source = {
     name,
     namespace,
     uid,
     spec,
-    volumeBytes: bytesWhileGrowing(observed),
-    isEgressRestricted: observed.restrictsEgress?.(memberLabelsOf({ name, version, isManaged: true }, spec)),
+    volumeBytes: bytesWhileGrowing(withSpec(observed, spec)),
+    isEgressRestricted: observed.restrictsEgress?.(labels),
     isMigrating: isMigrating(observed),
     migrationOwnerUid: migrationOwnerUidOf(observed),
   };
-  const resolved = resolveSpec(source, deps.settings, tls.resolved);
+  const resolved = resolveSpec(source, deps.settings, encryption);
   if ('reason' in resolved) {
-    return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } }; // prose-check: allow
+    return { results: [{ step: 'resolve-spec', end: blockedBy(resolved) }] };
   }
 
-  const upgrade = deps.upgrades.decide(observed, plan, resolved);
+  const upgrade = plan.keepsStatefulSet ? undefined : deps.upgrades.decide(observed, plan, resolved);
   const context: ReconcileContext = { ...deps, observed, plan, resolved, upgrade };
-  const result = await runSteps(STEPS, context, signal);
+  const results = [await runSteps(FOUNDATION, context, signal)];
+  for (const chain of results[0]?.end.kind === 'continue' ? CHAINS : []) {
+    const result = await runSteps(chain, context, signal);
+    deps.requeueAt(result.end.kind === 'wait' ? observed.nowMs + result.end.afterMs : undefined);
+    results.push(result);
+  }
+  return { results, upgrade };
+}
 
-  // These run regardless of the result of the steps, because etcd may be serving anyway.
-  const recorded = await runSteps([['applied-indexes', recordAppliedIndexes]], context, signal);
-  const checked = await runSteps([['volume-check', checkNewVolume]], context, signal);
-  const spread = await runSteps([['common-metadata', spreadCommonMetadata]], context, signal);
-  const auth = await reconcileClusterAuth(deps, observed, version, signal);
-  const end = await reconcileConnections(deps, context, { tls, auth }, signal);
-
-  const stopped = [result, recorded, { step: 'connection-secrets', end }, spread].find(
-    (each) => each.end.kind !== 'continue',
+/** Returns the result to report. A failure may need the user, whereas a wait ends on its own. */
+function findStopped(results: readonly StepsOutcome[]): StepsOutcome {
+  return (
+    results.find(({ end }) => end.kind === 'failed') ??
+    results.find(({ end }) => end.kind === 'wait') ?? { step: '', end: CONTINUE }
   );
-  return { tls, auth, upgrade, ...(stopped ?? checked) };
 }

@@ -5,7 +5,6 @@ import { POD } from '../../../adapters/kube/resource-type.ts';
 import { findCause, withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import { CLAIM, JOB } from '../../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../../resources/labels.ts';
-import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedVolumeCheck } from '../../../resources/read/observed-cluster.ts';
 import {
   CHECK_PASSED_ANNOTATION,
@@ -16,11 +15,7 @@ import {
 } from '../../../resources/volume-check.ts';
 import { failureOf, isComplete, obstacleIn, readJobPod } from '../../backup/parse-jobs-and-deployments.ts';
 import { POD_STARTS_MS, readNewestWarning } from '../observe/read-warning-events.ts';
-import {
-  currentVolumeCheckOf,
-  planVolumeReplacement,
-  volumeCheckSubjectOf,
-} from '../plan/plan-volume-replacement.ts';
+import { currentVolumeCheckOf, volumeCheckSubjectOf } from '../plan/plan-volume-replacement.ts';
 import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
 import {
   blockedBy,
@@ -46,7 +41,7 @@ export const checkNewVolume: ReconcileStep = async (context, signal) => {
   if (statefulSet === undefined || statefulSet.deleting) {
     return CONTINUE;
   }
-  const kind = isFrozenForRestore(observed) ? 'none' : planVolumeReplacement(observed).kind;
+  const { kind } = context.plan.volumes;
   if (volumeCheck !== undefined && (kind === 'none' || currentVolumeCheckOf(observed) === undefined)) {
     return removeCheck(context, volumeCheck, signal);
   }

@@ -1,31 +1,29 @@
-/** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
+/** Reconciles the certificates of a cluster. */
 
 import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
-import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { certificateUsersOf } from '../../../cluster/desired-leaves.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
-import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
-import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
-import { freshStatus } from '../../../cluster/members/member-health.ts';
+import { freshStatus, lastStatus } from '../../../cluster/members/member-health.ts';
+import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isPlain, PLAIN, type ResolvedTls, tlsGoalOf } from '../../../resources/tls-mode.ts';
+import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { isPlain, type ResolvedTls, type TlsMode } from '../../../resources/tls-mode.ts';
 import type {
   ClusterCertificateOptions,
   ReconciledCertificates,
 } from '../../tls/certificate-reconcile-types.ts';
 import type { CertificateOutcome, CertificateReconciler } from '../../tls/certificate-reconciler.ts';
 import type { OperatorClientCertificates } from '../../tls/operator-client-certificates.ts';
-import { CLIENT_RELOAD_MS, rotationText } from '../../tls/plan-ca-rotation.ts';
+import { type RotationStep, rotationText } from '../../tls/plan-ca-rotation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { TlsResult } from '../plan/cluster-plan.ts';
+import type { CertificatesResult, ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
-import { needsNoCertificates, planTls, type TlsPlan } from '../plan/plan-tls.ts';
+import { clientSwitchDeadlineMs, needsNoCertificates } from '../plan/plan-tls.ts';
 import { migrationOwnerUidOf } from './reconcile-migration.ts';
 import { nameTaken } from './run-reconcile-steps.ts';
 
@@ -39,96 +37,50 @@ export type ReconcileCertificatesDeps = {
 };
 
 export type ClusterTlsOutcome = {
-  readonly result: TlsResult;
-  /** The TLS settings for new Pods. Undefined if their certificates are not available. */
-  readonly resolved: ResolvedTls | 'plain' | undefined;
+  /** Undefined if the cluster needs no certificates. */
+  readonly result: CertificatesResult | undefined;
+  /** What the Pods need to know about their certificates. Undefined if there are none, or if they are not available. */
+  readonly available: ReconciledCertificates | undefined;
 };
 
 /** Changing the value of this annotation requests a new CA. */
 const ROTATE_ANNOTATION = 'etcd.etcd.io/rotate-authority';
 
+/** Reconciles the certificates for a plan. A blocked plan can last for months, so its certificates are still renewed. */
 export async function reconcileClusterCertificates(
   deps: ReconcileCertificatesDeps,
   observed: ClusterObservation,
-  version: EtcdVersion,
+  { tls, version, blocked }: Pick<ClusterPlan, 'tls' | 'version' | 'blocked'>,
   signal: AbortSignal,
 ): Promise<ClusterTlsOutcome> {
-  const switchDeadlineMs = clientSwitchDeadlineMs(observed);
-  const plan = planTls({
-    security: observed.cluster.spec.security,
-    template: isBeforeFirstStart(observed) ? null : (observed.statefulSet?.tls ?? null),
-    isSettled: isSettled(observed),
-    modes: observed.pods.map(({ tls }) => tls),
-    haveClientsHadTime: observed.nowMs >= switchDeadlineMs,
-    mayAuthBeOn: mayAuthBeOn(observed),
-  });
-  if (needsNoCertificates(plan)) {
-    return { result: resultOf(plan), resolved: 'plain' };
+  const isRenewOnly = blocked !== undefined;
+  if (isRenewOnly ? isPlain(tls.mode) : needsNoCertificates(tls)) {
+    return { result: undefined, available: undefined };
   }
-  const request = certificatesOf(deps, observed, version);
-  const outcome = await reconcileSecrets(deps, observed, plan, request, signal);
-  if (plan.isForClients && outcome.resolved !== undefined) {
-    deps.requeueAt(switchDeadlineMs);
-  }
-  return outcome;
-}
 
-/**
- * Renews the members' certificates while all other changes are blocked, which can last for months. Returns undefined if
- * the members have no certificates.
- */
-export async function renewCertificates(
-  deps: ReconcileCertificatesDeps,
-  observed: ClusterObservation,
-  version: EtcdVersion,
-  signal: AbortSignal,
-): Promise<ClusterTlsOutcome | undefined> {
-  const mode = observed.statefulSet?.tls ?? PLAIN;
-  if (isPlain(mode)) {
-    return undefined;
-  }
-  const plan = { mode, goal: tlsGoalOf(observed.cluster.spec.security), isForClients: false };
-  const request = { ...certificatesOf(deps, observed, version), isRenewOnly: true };
-  return reconcileSecrets(deps, observed, plan, request, signal);
-}
-
-async function reconcileSecrets(
-  deps: ReconcileCertificatesDeps,
-  observed: ClusterObservation,
-  plan: TlsPlan,
-  request: ClusterCertificateOptions,
-  signal: AbortSignal,
-): Promise<ClusterTlsOutcome> {
+  const request = { ...certificatesOf(deps, observed, version.version), isRenewOnly };
   const reconciled = await deps.reconciler.reconcile(request, signal);
   if (reconciled.kind !== 'kept') {
     const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
     // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
-    const expiries = deps.reconciler.expiries();
-    return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined };
+    return {
+      result: { problem, rotation: undefined, expiries: deps.reconciler.expiries() },
+      available: undefined,
+    };
   }
+
   await deps.identities.setAuthority(reconciled);
   deps.requeueAt(reconciled.againAtMs);
+  deps.requeueAt(tls.isForClients ? clientSwitchDeadlineMs(observed) : undefined);
   const { expiries, problem } = reconciled;
-  return {
-    result: { ...resultOf(plan), problem, rotation: rotationOf(reconciled), expiries },
-    resolved: resolveTls(plan, reconciled),
-  };
-}
-
-/** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */
-function clientSwitchDeadlineMs({ pods }: ObservedCluster): number {
-  return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENT_RELOAD_MS;
-}
-
-function resultOf(plan: TlsPlan): TlsResult {
-  return { ...plan, problem: undefined, rotation: undefined, expiries: [] };
+  return { result: { problem, rotation: rotationOf(observed, reconciled), expiries }, available: reconciled };
 }
 
 function certificatesOf(
   { clusterDomain }: ReconcileCertificatesDeps,
   observed: ClusterObservation,
   version: EtcdVersion,
-): ClusterCertificateOptions {
+): Omit<ClusterCertificateOptions, 'isRenewOnly'> {
   const { name, namespace, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
   const migrationOwnerUid = isMigrating(observed) ? migrationOwnerUidOf(observed) : undefined;
@@ -145,7 +97,6 @@ function certificatesOf(
     request: observed.cluster.metadata.annotations?.[ROTATE_ANNOTATION] ?? '',
     statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
     isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
-    isRenewOnly: false,
     metadataOf: (secret) =>
       objectMetadata(
         { names, namespace, ownerUid, migrationOwnerUid, version, spec: observed.cluster.spec },
@@ -154,24 +105,41 @@ function certificatesOf(
   };
 }
 
-function resolveTls(
-  { mode }: TlsPlan,
-  { trust, ca, takenNames }: ReconciledCertificates,
-): ResolvedTls | 'plain' {
-  const { client, peer } = trust;
-  const { aside: _, ...bare } = mode;
-  return isPlain(mode)
-    ? 'plain'
-    : {
-        ...bare,
-        ...(takenNames.length === 0 ? {} : { aside: takenNames }),
-        trust: { client, peer },
-        isPeerNamed: ca.provided === undefined,
-      };
+/** Returns the TLS settings for new Pods in this mode, or undefined if their certificates are not available. */
+export function resolveTls(
+  mode: TlsMode,
+  { available }: ClusterTlsOutcome,
+): ResolvedTls | 'plain' | undefined {
+  if (isPlain(mode)) {
+    return 'plain';
+  }
+  return (
+    available && {
+      client: mode.client,
+      peer: mode.peer,
+      ...(available.takenNames.length === 0 ? {} : { aside: available.takenNames }),
+      trust: { client: available.trust.client, peer: available.trust.peer },
+      isPeerNamed: available.ca.provided === undefined,
+    }
+  );
 }
 
-function rotationOf({ step, trustStep }: ReconciledCertificates): string | undefined {
-  return [step, trustStep].flatMap((each) => rotationText(each) ?? []).join('; ') || undefined;
+/** A rotation ends when the last member has stopped trusting the old CA, which it does only by restarting. */
+function rotationOf(
+  observed: ObservedCluster,
+  { step, trustStep, trust }: ReconciledCertificates,
+): string | undefined {
+  const wasRotating = findCondition(observed.cluster.status, 'TLSReady')?.reason === 'ReplacingAuthority';
+  const mayTrustOtherCa = (pod: ObservedPod): boolean =>
+    lastStatus(pod)?.certificates?.some(
+      ({ side, loadedAuthorities }) => side !== 'agent' && (loadedAuthorities ?? trust[side]) !== trust[side],
+    ) ??
+    (wasRotating && pod.revision !== observed.statefulSet?.updateRevision);
+  const restart: readonly RotationStep[] = observed.pods.some(mayTrustOtherCa)
+    ? [{ kind: 'rest', waitingFor: 'TrustLoaded' }]
+    : [];
+  const texts = [step, trustStep].flatMap((each) => rotationText(each) ?? []);
+  return (texts.length > 0 ? texts : restart.map(rotationText)).join('; ') || undefined;
 }
 
 /** The names for a RoleBinding that lets the operator manage Secrets in a namespace. */

@@ -6,7 +6,6 @@ import { clusterIdOf } from '../../../cluster/members/cluster-formation-state.ts
 import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
 import { isHealthyVoter, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import type { AuthChange } from '../../../model/etcd-auth.ts';
-import type { EtcdVersion } from '../../../model/etcd-version.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import { PORTS } from '../../../resources/ports.ts';
@@ -16,7 +15,7 @@ import { urlHostOf } from '../../../runtime/ip-address.ts';
 import type { AuthMember, AuthOutcome, AuthReconcileRequest } from '../../auth/auth-reconciler.ts';
 import type { ConnectionSecretsRequest } from '../../connection/connection-reconciler.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { AuthResult } from '../plan/cluster-plan.ts';
+import type { AuthResult, ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import type { ClusterState } from './cluster-state.ts';
 import {
@@ -24,12 +23,8 @@ import {
   certificateProblem,
   type ReconcileCertificatesDeps,
 } from './reconcile-certificates.ts';
-import {
-  blockedBy,
-  CONTINUE,
-  type ReconcileContext,
-  type ReconcileStepResult,
-} from './run-reconcile-steps.ts';
+import { migrationOwnerUidOf } from './reconcile-migration.ts';
+import { blockedBy, CONTINUE, type ReconcileStepResult } from './run-reconcile-steps.ts';
 
 export type ReconcileAuthDeps = {
   readonly state: Pick<ClusterState, 'auth' | 'identities'>;
@@ -44,11 +39,14 @@ export type ClusterAuthOutcome = {
   readonly changes: readonly AuthChange[];
 };
 
-/** Reconciles authentication. Contacts no member if authentication is disabled and should stay disabled. */
+/**
+ * Reconciles authentication. Contacts no member if authentication is disabled and should stay disabled. While the plan is
+ * blocked, the applied users and passwords stay in effect, but users that were added by hand are not removed.
+ */
 export async function reconcileClusterAuth(
   deps: ReconcileAuthDeps,
   observed: ClusterObservation,
-  version: EtcdVersion,
+  { version: { version }, blocked }: Pick<ClusterPlan, 'version' | 'blocked'>,
   signal: AbortSignal,
 ): Promise<ClusterAuthOutcome> {
   if (!isAuthDesired(observed) && !mayAuthBeOn(observed)) {
@@ -57,7 +55,12 @@ export async function reconcileClusterAuth(
   const clusterId = clusterIdOf(observed);
   const members = membersToQuery(deps, observed);
   // The users and roles belong to the source of a migration until its last member is removed.
-  if (clusterId === undefined || members.length === 0 || isMigrating(observed)) {
+  if (
+    clusterId === undefined ||
+    members.length === 0 ||
+    isMigrating(observed) ||
+    isGoalUnknown(observed, { blocked })
+  ) {
     return { result: undefined, changes: [] };
   }
   if (isAuthDesired(observed) && !isAuthAnnounced(observed)) {
@@ -69,12 +72,13 @@ export async function reconcileClusterAuth(
 
   const { namespace, name, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
+  const auth = isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined;
   const request: AuthReconcileRequest = {
     namespace,
     names,
     clusterId,
     members,
-    auth: isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined,
+    auth: auth && blocked ? { ...auth, unmanaged: 'Keep' } : auth,
     mayEnable: mayEnable(observed),
     metadataOf: (secret) =>
       objectMetadata({ names, namespace, ownerUid, version, spec: observed.cluster.spec }, secret),
@@ -84,6 +88,11 @@ export async function reconcileClusterAuth(
   const { outcome, changes, againAtMs } = await deps.state.auth.reconcile(request, signal);
   deps.requeueAt(againAtMs);
   return { result: resultOf(deps, observed, outcome), changes };
+}
+
+/** Returns whether the spec may have edits that must not be applied, and no record shows what was applied before. */
+function isGoalUnknown({ statefulSet }: ObservedCluster, { blocked }: Pick<ClusterPlan, 'blocked'>): boolean {
+  return blocked !== undefined && statefulSet?.configurations === undefined;
 }
 
 /** Returns whether all agents use their certificates. After authentication is enabled, they have no other access. */
@@ -146,14 +155,15 @@ export async function reconcileConnections(
     requeueAt,
     certificates: { clusterDomain, secretsAccess },
   }: ReconcileConnectionsDeps,
-  { observed, resolved, plan }: Pick<ReconcileContext, 'observed' | 'resolved' | 'plan'>,
+  observed: ClusterObservation,
+  plan: Pick<ClusterPlan, 'blocked' | 'size' | 'tls' | 'version'>,
   { tls, auth }: EarlierOutcomes,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const { namespace, uid, statefulSet } = observed;
-  const { security, connectionSecret } = resolved.spec;
+  const { namespace, uid, statefulSet, cluster } = observed;
+  const { security, connectionSecret } = cluster.spec;
   // A cluster that has had certificates may have a connection Secret, which must follow the switch to plain text.
-  const usesSecrets = resolved.tls !== undefined || observed.pods.some((pod) => !isPlain(pod.tls));
+  const usesSecrets = !isPlain(plan.tls.mode) || observed.pods.some((pod) => !isPlain(pod.tls));
   if (statefulSet === undefined || (!usesSecrets && connectionSecret === undefined)) {
     return CONTINUE;
   }
@@ -161,18 +171,22 @@ export async function reconcileConnections(
   if (auth.changes.length > 0) {
     connections.invalidate();
   }
+  const names = objectNamesOf(observed.name);
+  const owner = { names, namespace, ownerUid: uid, version: plan.version.version, spec: cluster.spec };
   const request: ConnectionSecretsRequest = {
-    names: resolved.names,
+    names,
     namespace,
     uid,
     clusterDomain,
     // A hibernated cluster keeps one member in the list, because clients reject an empty list.
     size: Math.max(1, plan.size.replicas),
-    requiresTls: requiresTls(tls.result.goal, [statefulSet, ...observed.pods]),
+    requiresTls: requiresTls(plan.tls.goal, [statefulSet, ...observed.pods]),
     spec: { ...(security && { security }), ...(connectionSecret && { connectionSecret }) },
-    metadataOf: (name) => objectMetadata(resolved, name),
+    isRenewOnly: isGoalUnknown(observed, plan),
+    metadataOf: (name) =>
+      objectMetadata({ ...owner, migrationOwnerUid: migrationOwnerUidOf(observed) }, name),
   };
-  const certificates = [resolved.tls?.trust.client, tls.result.expiries];
+  const certificates = [tls.available?.trust.client, tls.result?.expiries];
 
   const outcome = await connections.reconcile(request, certificates, signal);
   switch (outcome.kind) {

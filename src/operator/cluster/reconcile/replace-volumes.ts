@@ -3,13 +3,10 @@
 import type { LiveObject, PersistentVolumeClaim } from '../../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
-import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
-import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { claimTemplateOf } from '../../../resources/claim-template.ts';
 import { CLAIM, NODE, STATEFUL_SET, VOLUME } from '../../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { tlsGoalOf } from '../../../resources/tls-mode.ts';
 import { toCachedPart } from '../observe/kubernetes-object-caches.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import {
@@ -19,13 +16,9 @@ import {
   strandedMembers,
 } from '../plan/find-lost-volumes.ts';
 import { planStorageCorrection } from '../plan/plan-storage-changes.ts';
-import { isSameMode } from '../plan/plan-tls.ts';
-import { isVersionRolling } from '../plan/plan-version.ts';
-import { planVolumeReplacement, whyDataDoesNotFit } from '../plan/plan-volume-replacement.ts';
 import { createPvc } from './reconcile-pvcs.ts';
-import { checkBeforeStopping, deleteMemberPod, isStale } from './rollout.ts';
+import { replaceMemberPod } from './rollout.ts';
 import {
-  blockedBy,
   CONTINUE,
   deleteObject,
   failed,
@@ -46,22 +39,8 @@ const ORPHANED_MS = 5_000;
  * Kubernetes would otherwise re-create each deleted PVC from the old template.
  */
 export const replaceClaimTemplate: ReconcileStep = async (context, signal) => {
-  const { observed, plan, resolved } = context;
-  const { statefulSet, name } = observed;
-  const unfit = formationOf(observed) === 'Formed' ? whyDataDoesNotFit(observed) : undefined;
-  if (unfit !== undefined && statefulSet !== undefined && statefulSet.replicas > 0) {
-    return blockedBy({ reason: 'VolumeReplacementUnsafe', message: unfit });
-  }
-  if (statefulSet === undefined || planVolumeReplacement(observed).kind !== 'template') {
-    return CONTINUE;
-  }
-  // A new StatefulSet gets the size, version and TLS mode of the spec at once, without the steps in between.
-  const isAtGoal =
-    statefulSet.replicas === desiredSizeOf(observed) &&
-    plan.version.blocked === undefined &&
-    !isVersionRolling(observed) &&
-    isSameMode(statefulSet.tls, tlsGoalOf(resolved.spec.security));
-  if (!isAtGoal && !statefulSet.deleting) {
+  const { statefulSet, name } = context.observed;
+  if (statefulSet === undefined || context.plan.volumes.kind !== 'template') {
     return CONTINUE;
   }
   const set = { name, uid: statefulSet.uid, propagation: 'Orphan' } as const;
@@ -73,34 +52,13 @@ export const replaceClaimTemplate: ReconcileStep = async (context, signal) => {
 };
 
 export const replaceVolumes: ReconcileStep = async (context, signal) => {
-  const { observed, writer, announce, plan } = context;
-  const next = planVolumeReplacement(observed);
-  const { namespace, name } = observed;
-  // The plan predates the earlier steps, which may have deleted a Pod.
-  if (next.kind === 'none' || 'message' in next || plan.rollout.kind === 'replace' || isStale(context)) {
-    return CONTINUE;
+  const { volumes, rollout } = context.plan;
+  if (volumes.kind === 'create') {
+    await createPvc(context, claimNameOf(context.observed.name, volumes.ordinal), signal);
   }
-  if (next.kind === 'create') {
-    await createPvc(context, claimNameOf(name, next.ordinal), signal);
-    return CONTINUE;
-  }
-  if (next.kind === 'replace') {
-    const end = await checkBeforeStopping(context, next.pod, signal);
-    if (end !== undefined) {
-      return end;
-    }
-
-    const { name: claim, uid } = next.claim;
-    const removed = await writer.remove(CLAIM, { namespace, name: claim }, { uid }, signal);
-    if (removed.kind !== 'done') {
-      return unlessChanged(`the deletion of PersistentVolumeClaim ${claim}`, removed);
-    }
-    announce(
-      'VolumeReplaced',
-      `Deleted PVC ${claim}, because it does not match spec.storage. ${next.pod.name} rejoins on a new volume.`,
-    );
-  }
-  return deleteMemberPod(context, next.pod, signal);
+  return 'pod' in volumes && rollout.kind !== 'replace'
+    ? replaceMemberPod(context, volumes.pod, volumes.kind === 'replace' ? volumes.claim : undefined, signal)
+    : CONTINUE;
 };
 
 /** Pods that never ran etcd terminate immediately, and each removed object triggers a reconcile. */

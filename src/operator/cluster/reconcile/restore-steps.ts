@@ -52,10 +52,7 @@ export const awaitRestore: ReconcileStep = async ({ observed, reader }, signal) 
       });
 };
 
-/**
- * Defers scaling, hibernation and rollouts while a restore has stopped the members. They could delete a Pod or a volume
- * that holds the data for the rollback.
- */
+/** Defers the work on volumes and on the formation record while a restore has stopped the members. */
 export const freezeForRestore: ReconcileStep = async ({ observed }) => {
   if (!isFrozenForRestore(observed)) {
     return CONTINUE;

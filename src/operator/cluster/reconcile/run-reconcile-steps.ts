@@ -52,7 +52,8 @@ export type ReconcileContext = StepContext & {
   readonly plan: ClusterPlan;
   readonly resolved: ResolvedSpec;
   readonly state: ClusterState;
-  readonly upgrade: UpgradeDecision;
+  /** Undefined if the plan keeps the StatefulSet as it is. */
+  readonly upgrade: UpgradeDecision | undefined;
   readonly defragSpread: Pick<CronSpread, 'lineOf'>;
 };
 

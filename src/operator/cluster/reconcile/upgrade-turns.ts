@@ -75,9 +75,8 @@ export class UpgradeTurns {
     };
 
     const isQueued = need === 'ready' && this.#freeTurns() <= 0;
-    // A template that may be failing elsewhere, or that the administrator holds back, is not a repair.
-    const isHeld =
-      need === 'unhealthy' || (need === 'broken' && (before.blocker !== undefined || this.#limit === 0));
+    // A repair replaces only the broken Pod at first, so it is safe even if the template fails elsewhere.
+    const isHeld = need === 'unhealthy' || (need === 'broken' && this.#limit === 0);
     setMembership(this.#ready, cluster, isQueued);
     setMembership(this.#unhealthy, cluster, isHeld);
 

@@ -26,8 +26,7 @@ import { timestampOf } from '../../../runtime/timestamp.ts';
 import type { ClusterPlan, Reconciled } from '../plan/cluster-plan.ts';
 import { describeMigration } from '../plan/describe-migration.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
-import { isVersionRolling, versionToReplace } from '../plan/plan-version.ts';
-import { planVolumeReplacement } from '../plan/plan-volume-replacement.ts';
+import { versionToReplace } from '../plan/plan-version.ts';
 import { lastBackupMsOf } from './conditions/backup-condition.ts';
 import { servingPods } from './conditions/evaluate-all-conditions.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
@@ -114,14 +113,16 @@ function standingWarning(findings: readonly Finding[]): string | undefined {
 
 /** Returns the client endpoints. There are none until the StatefulSet exists. */
 function clientEndpoints(
-  { cluster, statefulSet }: ObservedCluster,
+  { cluster, statefulSet, pods }: ObservedCluster,
   { clusterDomain, clientPort }: StatusSettings,
 ): readonly string[] {
   const { name, namespace = 'default' } = cluster.metadata;
   const host = serviceHostOf(objectNamesOf(name).clientService, namespace, clusterDomain);
   return statefulSet === undefined
     ? []
-    : [`${statefulSet.tls.client === 'tls' ? 'https' : 'http'}://${host}:${clientPort}`];
+    : [
+        `${[statefulSet, ...pods].some(({ tls }) => tls.client === 'tls') ? 'https' : 'http'}://${host}:${clientPort}`,
+      ];
 }
 
 /**
@@ -153,7 +154,7 @@ export function clusterPhase(
     return 'Creating';
   }
 
-  if (isRunning(findings)) {
+  if (isRunning(findings) || isPausedAtRest(observed, plan)) {
     return 'Running';
   }
   if (isUpgrading(observed, plan)) {
@@ -168,12 +169,17 @@ export function clusterPhase(
     return 'Scaling';
   }
   // `unseen`: Kubernetes has not processed the last change to the StatefulSet yet, and the size matches the spec.
-  return plan.rollout.kind === 'unseen' || isPreparingNewVolumes(observed) ? 'Upgrading' : 'Recovering';
+  return plan.rollout.kind === 'unseen' || isPreparing(observed, plan) ? 'Upgrading' : 'Recovering';
 }
 
-/** Returns whether volumes are about to be replaced while no member needs to recover. */
-function isPreparingNewVolumes(observed: ObservedCluster): boolean {
-  return isSettled(observed) && planVolumeReplacement(observed).kind !== 'none';
+/** Returns whether Pods or volumes are about to be replaced while no member needs to recover. */
+function isPreparing(observed: ObservedCluster, { volumes, isHeldBack }: ClusterPlan): boolean {
+  return isSettled(observed) && (volumes.kind !== 'none' || isHeldBack);
+}
+
+/** Returns whether all members serve, and only edits that a pause holds back are left. */
+function isPausedAtRest(observed: ObservedCluster, { blocked, isHeldBack }: ClusterPlan): boolean {
+  return blocked !== undefined && isHeldBack && isSettled(observed) && !isScaling(observed);
 }
 
 /** Returns whether every member matches the spec. Users and roles have their own condition. */
@@ -186,9 +192,7 @@ function isRunning(findings: readonly Finding[]): boolean {
 
 /** Returns whether Pods are being replaced to get the current template. */
 function isUpgrading(observed: ObservedCluster, { version, rollout }: ClusterPlan): boolean {
-  return (
-    isRollingOut(rollout) || isVersionRolling(observed) || versionToReplace(observed, version) !== undefined
-  );
+  return isRollingOut(rollout) || versionToReplace(observed, version) !== undefined;
 }
 
 /** Returns whether the size differs from the spec, or members are still joining or leaving after a size change. */

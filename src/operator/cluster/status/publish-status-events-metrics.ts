@@ -107,7 +107,7 @@ function updateMetrics(
   const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
   deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
   deps.metrics.setStats(namespace, name, computeMetricValues(observed, reconciled, status));
-  deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
+  deps.metrics.setCertificates(namespace, name, reconciled.certificates?.expiries ?? []);
   deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
 }
 

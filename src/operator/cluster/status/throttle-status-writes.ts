@@ -1,5 +1,6 @@
 import type { EtcdClusterStatus, MemberStatus } from '../../../api/types/cluster-status.ts';
 import type { Condition } from '../../../api/types/kubernetes.ts';
+import { isSameJson } from '../../../runtime/canonical-json.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 
 /** What to do with a newly computed status. */
@@ -35,7 +36,7 @@ export function statusChange(
   writtenMs: number = writtenAtMs(before),
 ): StatusChange {
   const isSame = (view: (status: EtcdClusterStatus) => unknown): boolean =>
-    before !== undefined && canonical(view(ownPart(before, after))) === canonical(view(after));
+    before !== undefined && isSameJson(view(ownPart(before, after)), view(after));
   const [, waitMs] = WAITS.find(([view]) => !isSame(view)) ?? [];
   if (waitMs === undefined) {
     return { kind: 'none' };
@@ -135,13 +136,4 @@ function byName(members: readonly MemberStatus[] = []): readonly MemberStatus[] 
 
 function byType(conditions: readonly Condition[] = []): readonly Condition[] {
   return conditions.toSorted((a, b) => (a.type < b.type ? -1 : 1));
-}
-
-/** Serializes a value as JSON with sorted keys, so that equal values have equal text. */
-function canonical(value: unknown): string {
-  return JSON.stringify(value, (_, field: unknown) =>
-    typeof field === 'object' && field !== null && !Array.isArray(field)
-      ? Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-      : field,
-  );
 }

@@ -48,7 +48,7 @@ describe('the plan of a cluster', () => {
 
   it('changes nothing if its objects cannot be built', () => {
     const unbuildable = { reason: 'OptionsInvalid', message: 'No.' } as const;
-    assert.equal(planCluster(edited.observed, unbuildable).blocked?.reason, 'OptionsInvalid');
+    assert.equal(planCluster(edited.observed, { spec: unbuildable }).blocked?.reason, 'OptionsInvalid');
   });
 
   it('creates no Pods for a new cluster that is blocked', () => {
@@ -74,7 +74,7 @@ describe('the plan of a cluster', () => {
     assert.deepEqual(both.plan.size, { replicas: 5 });
     assert.equal(both.plan.version.blocked?.reason, 'ScalingUnderWay');
     const rolling = both.set({ templateVersion: version('3.7.3'), updateRevision: 'r2' });
-    assert.equal(rolling.plan.size.blocked?.reason, 'UpgradeUnderWay');
+    assert.deepEqual(rolling.plan.size, { replicas: 5 });
     assert.equal(rolling.plan.version.blocked, undefined);
     assert.equal(rolling.plan.rollout.kind, 'replace');
   });

@@ -77,15 +77,11 @@ export const LIFECYCLE_CASES: readonly Case[] = [
   ['uses the desired size if there are fewer old volumes', blocked(0, 1).withSpec({ size: 3 }), '3'],
   ['hibernates despite old data', blocked(3, 5).withSpec({ size: 0 }), '0'],
   // Mixed versions
+  ['scales up while members run two versions', rolling(anObservedCluster(3)).withSpec({ size: 5 }), '5'],
   [
-    'does not scale up while members run two versions',
-    rolling(anObservedCluster(3)).withSpec({ size: 5 }),
-    '3 UpgradeUnderWay: from 3 to 5',
-  ],
-  [
-    'does not scale down while members run two versions',
-    rolling(anObservedCluster(5)).withSpec({ size: 3 }),
-    '5 UpgradeUnderWay: from 5 to 3',
+    'does not complete a reverted upgrade by removing the last members of the older version',
+    rolling(anObservedCluster(3)).withSpec({ size: 1, version: '3.6.16' }),
+    '3 UpgradeUnderWay: from 3 to 1',
   ],
   [
     'scales down if the rollout is waiting for a departing member',

@@ -3,10 +3,13 @@ import { describe, it } from 'node:test';
 import { isHealthyVoter } from '../../../../src/cluster/members/member-health.ts';
 import { planReplicaCount } from '../../../../src/operator/cluster/plan/plan-replica-count.ts';
 import fc from '../../../support/fast-check.ts';
+import { version } from '../../../support/observed-objects-fixture.ts';
 import { assertFacts } from '../message-facts.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 import { CASES } from './plan-replica-count-cases.ts';
 import { LIFECYCLE_CASES } from './plan-replica-count-lifecycle-cases.ts';
+
+const aVersion = fc.constantFrom(version('3.5.35'), version('3.6.16'));
 
 describe('the replica count', () => {
   for (const [behavior, { plan }, expected] of [...CASES, ...LIFECYCLE_CASES]) {
@@ -21,8 +24,8 @@ describe('the replica count', () => {
 
   it('never drops below a healthy majority of the members that could still vote', () => {
     fc.assert(
-      fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
-        const { replicas } = planReplicaCount(observed, isVersionRolling);
+      fc.property(anyFormedCluster(), aVersion, ({ observed }, planned) => {
+        const { replicas } = planReplicaCount(observed, planned);
         const before = observed.statefulSet?.replicas ?? 0;
         if (replicas === 0 || replicas >= before) {
           return;
@@ -42,8 +45,8 @@ describe('the replica count', () => {
 
   it('is the desired size, the current size, the previous size or an intermediate step', () => {
     fc.assert(
-      fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
-        const { replicas, blocked } = planReplicaCount(observed, isVersionRolling);
+      fc.property(anyFormedCluster(), aVersion, ({ observed }, planned) => {
+        const { replicas, blocked } = planReplicaCount(observed, planned);
         const { size } = observed.cluster.spec;
         assert.ok(replicas === size || blocked !== undefined);
         const known = [size, observed.statefulSet?.replicas, observed.claims.length];

@@ -13,7 +13,7 @@ const INTERMEDIATE: TlsMode = { client: 'both', peer: 'prepared' };
 
 const SETTLED: Omit<TlsView, 'security' | 'template'> = {
   isSettled: true,
-  modes: [],
+  served: undefined,
   mayAuthBeOn: false,
   haveClientsHadTime: true,
 };
@@ -75,10 +75,10 @@ describe('the switch to TLS', () => {
   });
 
   it('is rolled back without waiting for a member that fails, but is not advanced', () => {
-    const way = { ...UNSETTLED, template: INTERMEDIATE, modes: [PLAIN, PLAIN, INTERMEDIATE] };
+    const way = { ...UNSETTLED, template: INTERMEDIATE, served: PLAIN, haveClientsHadTime: false };
     assert.deepEqual(planTls({ security: {}, ...way }).mode, PLAIN);
     assert.deepEqual(planTls({ security: { tls: {} }, ...way }).mode, INTERMEDIATE);
-    const last = { ...UNSETTLED, template: ON, modes: [ON, INTERMEDIATE] };
+    const last = { ...UNSETTLED, template: ON, served: INTERMEDIATE };
     assert.deepEqual(planTls({ security: {}, ...last }).mode, INTERMEDIATE);
   });
 

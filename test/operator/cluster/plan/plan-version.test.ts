@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkVersionChange } from '../../../../src/model/allowed-version-changes.ts';
 import { formatEtcdVersion } from '../../../../src/model/etcd-version.ts';
-import { isVersionRolling, planVersion } from '../../../../src/operator/cluster/plan/plan-version.ts';
+import { planVersion } from '../../../../src/operator/cluster/plan/plan-version.ts';
 import fc from '../../../support/fast-check.ts';
 import { blocked, forming } from '../../../support/member-view-fixture.ts';
 import {
@@ -77,7 +77,17 @@ const CASES: readonly Case[] = [
     stopped.withoutSet().withSpec({ version: '3.7.3' }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
-  ['changes immediately in hibernation', stopped.withSpec({ size: 0, version: '3.7.3' }), '3.7.3 of 3.6.16'],
+  ['takes a patch in hibernation', stopped.withSpec({ size: 0, version: '3.6.17' }), '3.6.17 of 3.6.16'],
+  [
+    'takes no minor step in hibernation',
+    stopped.withSpec({ size: 0, version: '3.7.3' }),
+    '3.6.16 of 3.6.16 MembersUnhealthy',
+  ],
+  [
+    'returns from a minor step that an earlier release took in hibernation',
+    stopped.set({ templateVersion: version('3.7.3') }),
+    '3.6.16 of 3.6.16',
+  ],
   [
     'takes no second step in hibernation before any member has run the first',
     stopped.withStatusFields({ version: 'v3.5.35' }).withSpec({ size: 0, version: '3.7.3' }),
@@ -231,20 +241,6 @@ describe('the version of the template', () => {
         }
       }),
     );
-  });
-});
-
-describe('mixed versions', () => {
-  it('are detected while a Pod was created for a different version than the template', () => {
-    assert.equal(isVersionRolling(halfway('3.7.3').observed), true);
-    assert.equal(isVersionRolling(anObservedCluster().observed), false);
-    assert.equal(isVersionRolling(aNewCluster().observed), false);
-  });
-
-  it('ignore departing Pods and Pods without a version', () => {
-    const leaving = anObservedCluster().pod(3, { version: version('3.7.3') });
-    assert.equal(isVersionRolling(leaving.observed), false);
-    assert.equal(isVersionRolling(anObservedCluster().pod(1, { version: undefined }).observed), false);
   });
 });
 

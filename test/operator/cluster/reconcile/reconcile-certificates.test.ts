@@ -7,26 +7,23 @@ import type { EtcdClusterSpec } from '../../../../src/api/types/etcd-cluster.ts'
 import {
   certificateProblem,
   reconcileClusterCertificates,
-  renewCertificates,
 } from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
 import { evaluateAllConditions } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
 import { OperatorClientCertificates } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
-import { version } from '../../../support/observed-objects-fixture.ts';
 import { seededRandom } from '../../../support/test-seed.ts';
 
 const KEY = 'default/demo';
 const DAY_MS = 86_400_000;
-const VERSION = version('3.6.16');
 const TLS = { client: 'tls', peer: 'tls' } as const;
 const SECURE: EtcdClusterSpec = { security: { tls: {} } };
 
 /** Creates an operator that has issued a cluster's certificates and then only renews them. */
 async function anOperator(t: TestContext) {
   const records = fakeRecords();
-  const start = anObservedCluster(3).set({ tls: TLS }).withSpec(SECURE);
+  const start = anObservedCluster(3).withTls(TLS).withSpec(SECURE);
   let nowMs = start.observed.nowMs;
   const common = { secrets: records, issuer: { ca: issueCa, leaf: issueLeaf }, nowMs: () => nowMs };
   const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
@@ -45,7 +42,12 @@ async function anOperator(t: TestContext) {
     markOf: () => undefined,
     hasPodLeft: () => false,
   };
-  await reconcileClusterCertificates(deps, { ...around, ...start.observed, ...unused }, VERSION, t.signal);
+  await reconcileClusterCertificates(
+    deps,
+    { ...around, ...start.observed, ...unused, pods: [] },
+    start.plan,
+    t.signal,
+  );
   return {
     records,
     /**
@@ -55,13 +57,18 @@ async function anOperator(t: TestContext) {
     renewAfter: async (days: number, spec: EtcdClusterSpec) => {
       nowMs += days * DAY_MS;
       const { observed, plan } = start.later(nowMs - start.observed.nowMs).withSpec(spec);
-      const outcome = await renewCertificates(deps, { ...around, ...observed, ...unused }, VERSION, t.signal);
+      const outcome = await reconcileClusterCertificates(
+        deps,
+        { ...around, ...observed, ...unused },
+        plan,
+        t.signal,
+      );
       const findings = evaluateAllConditions(observed, {
         ...plan,
-        ...(outcome === undefined ? {} : { tls: outcome.result }),
+        certificates: outcome.result,
       });
       const ready = findings.find(({ type }) => type === 'TLSReady');
-      return [plan.blocked?.reason, ready?.reason, outcome?.result.expiries.length];
+      return [plan.blocked?.reason, ready?.reason, outcome.result?.expiries.length];
     },
   };
 }

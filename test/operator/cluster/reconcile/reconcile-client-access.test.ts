@@ -22,11 +22,10 @@ import {
   anObservedCluster,
   SETTINGS,
 } from '../../../support/observed-cluster-fixture.ts';
-import { aRow, version } from '../../../support/observed-objects-fixture.ts';
+import { aRow } from '../../../support/observed-objects-fixture.ts';
 
 const KEY = 'default/demo';
 const TLS = { client: 'tls', peer: 'tls' } as const;
-const VERSION = version('3.6.16');
 
 /** Three members that serve over TLS. Ordinal 0 is the leader. */
 const secure = [0, 1, 2].reduce(
@@ -93,7 +92,7 @@ async function anOperator(t: TestContext) {
     const { result, changes } = await reconcileClusterAuth(
       { ...deps, requeueAt },
       observation,
-      VERSION,
+      anObservedCluster(3).plan,
       t.signal,
     );
     events.push(...authEvents(changes).map(({ type, reason }) => `${type} ${reason}`));

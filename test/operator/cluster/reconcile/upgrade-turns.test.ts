@@ -111,7 +111,7 @@ describe('the turns of an operator upgrade', () => {
     turns.restore(['a']);
     turns.request('a', 'rolling');
     assert.match(turns.request('b', 'ready') ?? '', /after EtcdCluster a has finished/);
-    assert.match(turns.request('c', 'broken') ?? '', /after EtcdCluster a has finished/);
+    assert.equal(turns.request('c', 'broken'), undefined);
     turns.request('a', 'none');
     assert.equal(turns.request('b', 'ready'), undefined);
   });
@@ -126,13 +126,14 @@ describe('the turns of an operator upgrade', () => {
     assert.deepEqual([...woken], ['b', 'c']);
   });
 
-  it('are not needed for a repair, unless the template is failing elsewhere or held back', () => {
+  it('are not needed for a repair, even if the upgrade has stopped, unless the limit is 0', () => {
     const turns = new UpgradeTurns(1, () => {});
     turns.request('ns/a', 'ready');
     assert.equal(turns.request('ns/b', 'broken'), undefined);
     turns.request('ns/a', 'failing');
+    assert.equal(turns.request('ns/d', 'broken'), undefined);
     assert.match(
-      turns.request('ns/c', 'broken') ?? '',
+      turns.request('ns/c', 'ready') ?? '',
       /has stopped because EtcdCluster ns\/a .*may fail here too/,
     );
     assert.deepEqual(turns.counts(), { queued: 1, rolling: 0, failing: 1 });

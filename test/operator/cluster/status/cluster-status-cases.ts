@@ -210,7 +210,7 @@ export const CASES: readonly Case[] = [
   ['authentication without TLS', healthy.withSpec(AUTH), 'Failed', /^spec\.security: .*auth\.enabled.*TLS/],
   [
     'pending authentication while all members serve',
-    healthy.withSpec({ security: { tls: {}, auth: { enabled: true } } }).set({ tls: TLS }),
+    healthy.withSpec({ security: { tls: {}, auth: { enabled: true } } }).withTls(TLS),
     'Running',
     /^Authentication will be enabled .*serving/,
   ],

@@ -22,7 +22,6 @@ import type { Reconciled } from '../../plan/cluster-plan.ts';
 import { isMigrating } from '../../plan/plan-migration.ts';
 import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { versionToReplace } from '../../plan/plan-version.ts';
-import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import { withMigration } from '../migration-status.ts';
 import { authCondition } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict, supersededVerdict } from './backup-condition.ts';
@@ -32,7 +31,7 @@ import { type Finding, type Verdict, verdict } from './format-status-conditions.
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
 import { progressingCondition } from './progressing.ts';
 import { quorumLostCondition } from './quorum-loss.ts';
-import { tlsCondition } from './tls-condition.ts';
+import { describeTlsSwitch, tlsCondition } from './tls-condition.ts';
 
 /** Returns one finding for each condition, in any state of the cluster and its spec. */
 export function evaluateAllConditions(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
@@ -124,7 +123,7 @@ function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
 
   const change = changeInProgress(observed, plan);
   if (change !== undefined) {
-    return verdict('False', 'RollingOut', change);
+    return verdict('False', plan.blocked?.reason ?? 'RollingOut', change);
   }
 
   const { members, source } = membershipOf(observed);
@@ -151,13 +150,11 @@ function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
 }
 
 /**
- * Returns the change that is still in progress, even if every member is serving. A blocked version change does not
- * count.
+ * Returns why the Pods differ from the spec, even if every member is serving. A version or volumes that cannot be reached
+ * do not count, because other conditions report them.
  */
-function changeInProgress(
-  observed: ObservedCluster,
-  { version, rollout, problem }: Reconciled,
-): string | undefined {
+function changeInProgress(observed: ObservedCluster, plan: Reconciled): string | undefined {
+  const { version, rollout, volumes, blocked, problem, isHeldBack } = plan;
   const template = versionToReplace(observed, version);
   if (template !== undefined) {
     return `Changing the etcd version from ${formatEtcdVersion(template)} to ${formatEtcdVersion(version.version)}.`;
@@ -168,10 +165,16 @@ function changeInProgress(
   if ('message' in rollout) {
     return rollout.message;
   }
-  const { kind } = planVolumeReplacement(observed);
-  return kind === 'none' || kind === 'unsafe' || problem?.reason === 'VolumeReplacementUnsafe'
-    ? undefined
-    : 'Replacing the volumes of the members, one at a time.';
+
+  const heldBack = isHeldBack ? (blocked ?? problem ?? version.blocked)?.message : undefined;
+  const isReplacing =
+    volumes.kind !== 'none' && volumes.kind !== 'unsafe' && problem?.reason !== 'VolumeReplacementUnsafe';
+  return (
+    heldBack ??
+    (observed.pods.length > 0 ? describeTlsSwitch(observed, plan) : undefined) ??
+    (isHeldBack ? 'Waiting to apply the latest change to the spec.' : undefined) ??
+    (isReplacing ? 'Replacing the volumes of the members, one at a time.' : undefined)
+  );
 }
 
 function dataLost(observed: ObservedCluster): Verdict {

@@ -28,7 +28,7 @@ const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting'
  */
 export function failureOf(observed: ObservedCluster, plan: Reconciled): Problem<ConditionReason> | undefined {
   const failure = firstFailureOf(observed, plan);
-  const problem = plan.blocked === undefined ? plan.tls?.problem : undefined;
+  const problem = plan.blocked === undefined ? plan.certificates?.problem : undefined;
   return failure !== undefined && problem?.reason === 'SecretsForbidden' ? problem : failure;
 }
 

@@ -7,12 +7,14 @@ import { formatHealthGaps, healthGapsOf } from '../../../../cluster/members/find
 import { servesClients } from '../../../../cluster/members/member-health.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan, Reconciled } from '../../plan/cluster-plan.ts';
+import { isMigrating } from '../../plan/plan-migration.ts';
 import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { volumesGrowing } from '../../plan/plan-storage-changes.ts';
-import { findOutdatedVolumes, planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
+import { findOutdatedVolumes } from '../../plan/plan-volume-replacement.ts';
 import { failureOf } from './failed-phase-cause.ts';
 import type { Verdict } from './format-status-conditions.ts';
 import { verdict } from './format-status-conditions.ts';
+import { describeTlsSwitch } from './tls-condition.ts';
 
 /** Returns the Progressing condition: the change that is in progress, or what blocks it. */
 export function progressingCondition(observed: ObservedCluster, plan: Reconciled): Verdict {
@@ -27,15 +29,26 @@ export function progressingCondition(observed: ObservedCluster, plan: Reconciled
   if (problem !== undefined) {
     return verdict('False', problem.reason, problem.message);
   }
-  if (awaited !== undefined) {
-    return verdict('True', awaited.reason, awaited.message);
-  }
+  const next =
+    awaited === undefined ? nextChange(observed, plan) : verdict('True', awaited.reason, awaited.message);
+  const size = desiredSizeOf(observed);
+  return plan.targetSize > size && !isMigrating(observed)
+    ? {
+        ...next,
+        message: `${next.message} The scale-down to ${size} follows the other changes; to scale down first, revert them.`,
+      }
+    : next;
+}
+
+/** Returns the first change that is not complete, in the order of the planner. */
+function nextChange(observed: ObservedCluster, plan: Reconciled): Verdict {
   return (
     sizeBlocked(plan) ??
-    scaling(observed) ??
+    scaling(observed, plan) ??
     versionBlocked(plan) ??
     rolling(plan) ??
-    replacingVolumes(observed) ??
+    replacingVolumes(plan) ??
+    switchingTls(observed, plan) ??
     growing(observed) ??
     withQueuedUpgrade(busy(observed), plan) ??
     wrongClusterDomain(observed) ??
@@ -56,8 +69,7 @@ function versionBlocked({ version: { blocked } }: ClusterPlan): Verdict | undefi
     : verdict(blocked.reason === 'MembersUnhealthy' ? 'False' : 'True', blocked.reason, blocked.message);
 }
 
-function scaling(observed: ObservedCluster): Verdict | undefined {
-  const size = desiredSizeOf(observed);
+function scaling(observed: ObservedCluster, { targetSize: size }: ClusterPlan): Verdict | undefined {
   const { pods, statefulSet } = observed;
   const isCreating = size > 0 && formationOf(observed) !== 'Formed';
   const isScaling = size !== statefulSet?.replicas || pods.some(({ ordinal }) => ordinal >= size);
@@ -96,8 +108,13 @@ function withQueuedUpgrade(
     : { ...busy, message: `${busy.message} ${queued}` };
 }
 
-function replacingVolumes(observed: ObservedCluster): Verdict | undefined {
-  const next = planVolumeReplacement(observed);
+function switchingTls(observed: ObservedCluster, plan: Reconciled): Verdict | undefined {
+  const isServing = plan.targetSize > 0 && healthGapsOf(observed).length === 0;
+  const message = isServing ? describeTlsSwitch(observed, plan) : undefined;
+  return message === undefined ? undefined : verdict('True', 'TLSUnderWay', message);
+}
+
+function replacingVolumes({ volumes: next }: ClusterPlan): Verdict | undefined {
   if (next.kind === 'none' || next.kind === 'create') {
     return undefined;
   }

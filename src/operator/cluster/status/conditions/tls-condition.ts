@@ -3,38 +3,29 @@
 import type { TlsSpec } from '../../../../api/types/security-spec.ts';
 import { objectNamesOf } from '../../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
-import { isPlain, PLAIN, type TlsMode, tlsGoalOf, tlsModeText } from '../../../../resources/tls-mode.ts';
+import { isPlain, type TlsMode, tlsGoalOf, tlsModeText } from '../../../../resources/tls-mode.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import type { Expiry } from '../../../tls/certificate-reconcile-types.ts';
-import type { Reconciled, TlsResult } from '../../plan/cluster-plan.ts';
+import type { CertificatesResult, Reconciled } from '../../plan/cluster-plan.ts';
 import { isSameMode } from '../../plan/plan-tls.ts';
 import { type Verdict, verdict } from './format-status-conditions.ts';
+
+type TlsFacts = Pick<Reconciled, 'tls' | 'certificates' | 'blocked'>;
 
 const PASSWORDS_UNENCRYPTED =
   'Authentication is enabled without client TLS (spec.security.auth.allowPlainText), so passwords and tokens cross the network unencrypted. The members already accept TLS: switch your clients to TLS, and then set spec.security.tls.';
 
-/** Returns the TLSReady verdict. `tls` is undefined if the reconcile stopped before the certificates. */
-export function tlsCondition(
-  observed: ObservedCluster,
-  { tls: result, blocked }: Pick<Reconciled, 'tls' | 'blocked'>,
-): Verdict {
-  const mode = observed.statefulSet?.tls;
+/** Returns the TLSReady verdict. It describes the Pods, so it is true only when no member has a weaker mode. */
+export function tlsCondition(observed: ObservedCluster, plan: TlsFacts): Verdict {
+  const result = plan.certificates;
   if (result?.problem !== undefined) {
     return { status: 'False', ...result.problem };
   }
 
   const goal = tlsGoalOf(observed.cluster.spec.security);
-  const now = mode ?? PLAIN;
-  if (!isSameMode(now, goal)) {
-    if (mode === undefined) {
-      const message = `No members exist yet. They will start in TLS mode ${tlsModeText(goal)}.`;
-      return verdict('False', 'TLSUnderWay', message);
-    }
-    const message =
-      blocked === undefined
-        ? switchText(now, goal, result?.isForClients === true)
-        : `The change of the TLS mode from ${tlsModeText(now)} to ${tlsModeText(goal)} is on hold. ${blocked.message}`;
-    return verdict('False', 'TLSUnderWay', message);
+  const underWay = describeTlsSwitch(observed, plan);
+  if (underWay !== undefined) {
+    return verdict('False', 'TLSUnderWay', underWay);
   }
   if (isPlain(goal)) {
     return verdict(
@@ -62,17 +53,37 @@ export function tlsCondition(
     : verdict('True', 'ReplacingAuthority', `${encryptedText(goal)} The CA is being rotated: ${rotation}.`);
 }
 
-function switchText(mode: TlsMode, goal: TlsMode, isForClients: boolean): string {
-  const wait = isForClients
+/** Describes the switch to the spec's TLS mode. Returns undefined if the template and every Pod have that mode. */
+export function describeTlsSwitch(
+  { statefulSet, pods, cluster }: ObservedCluster,
+  { tls, blocked }: TlsFacts,
+): string | undefined {
+  const goal = tlsGoalOf(cluster.spec.security);
+  if (statefulSet === undefined && pods.length === 0) {
+    return isPlain(goal)
+      ? undefined
+      : `No members exist yet. They will start in TLS mode ${tlsModeText(goal)}.`;
+  }
+  // Pods that lack the template's mode are the furthest behind.
+  const behind = pods.filter((pod) => !isSameMode(pod.tls, statefulSet?.tls ?? goal));
+  const mode = [...behind, ...pods, statefulSet].find((each) => each && !isSameMode(each.tls, goal))?.tls;
+  if (mode === undefined) {
+    return undefined;
+  }
+
+  const change = `the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)}`;
+  const wait = tls.isForClients
     ? ' For three minutes, members accept both TLS and plaintext connections so that clients can switch.'
     : '';
-  return `Changing the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} in steps, one member at a time. The cluster keeps serving clients.${wait}`;
+  return blocked === undefined
+    ? `Changing ${change} in steps, one member at a time. The cluster keeps serving clients.${wait}`
+    : `The change of ${change} is on hold. ${blocked.message}`;
 }
 
 /**
  * Returns a sentence that names the Secret with the client certificate, if that Secret does not have the default name.
  */
-function clientsSecretText({ cluster }: ObservedCluster, result: TlsResult | undefined): string {
+function clientsSecretText({ cluster }: ObservedCluster, result: CertificatesResult | undefined): string {
   const { clientSecret } = objectNamesOf(cluster.metadata.name);
   const secret = result?.expiries.find(({ certificate }) => certificate === 'client')?.secret ?? clientSecret;
   return secret === clientSecret

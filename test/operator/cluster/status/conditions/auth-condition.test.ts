@@ -7,7 +7,9 @@ import { authCondition } from '../../../../../src/operator/cluster/status/condit
 import { evaluateAllConditions } from '../../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 
-const secure = anObservedCluster(3).set({ tls: { client: 'tls', peer: 'tls' } });
+const secure = anObservedCluster(3)
+  .withTls({ client: 'tls', peer: 'tls' })
+  .withSpec({ security: { tls: {} } });
 const withAuth = secure.withSpec({ security: { tls: {}, auth: { enabled: true } } });
 const missing = {
   reason: 'SecretMissing',

@@ -87,7 +87,7 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ],
     [
       'a size change waits for a version change',
-      healthy.set({ templateVersion: version('3.6.17') }).withSpec({ size: 5, version: '3.6.17' }),
+      healthy.pod(0, { version: version('3.7.3') }).withSpec({ size: 1 }),
       'True UpgradeUnderWay',
     ],
     [
@@ -183,7 +183,7 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ],
     [
       'TLS is in use',
-      healthy.withSpec({ security: { tls: {} } }).set({ tls: { client: 'tls', peer: 'tls' } }),
+      healthy.withSpec({ security: { tls: {} } }).withTls({ client: 'tls', peer: 'tls' }),
       'True Encrypted',
     ],
     ['TLS is being disabled', healthy.set({ tls: { client: 'tls', peer: 'tls' } }), 'False TLSUnderWay'],

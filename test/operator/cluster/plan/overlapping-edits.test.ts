@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { clusterStateForRestore } from '../../../../src/cluster/cluster-state-for-restore.ts';
+import { checkReplacements } from '../../../../src/model/restore/preflight-checks.ts';
+import { planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { version } from '../../../support/observed-objects-fixture.ts';
+
+const HUGE = { requests: { cpu: '5000' } };
+const INTERMEDIATE = { client: 'both', peer: 'prepared' } as const;
+const ON = { client: 'tls', peer: 'tls' } as const;
+
+/** Gives a Pod the current template, with which it cannot be scheduled. */
+function withPendingPod(cluster: AnObservedCluster, ordinal: number): AnObservedCluster {
+  const { updateRevision, templateVersion } = cluster.observed.statefulSet ?? assert.fail();
+  return cluster
+    .stuck(ordinal, 'Unschedulable')
+    .pod(ordinal, { revision: String(updateRevision), version: templateVersion });
+}
+
+function duringRestore(cluster: AnObservedCluster): AnObservedCluster {
+  const active = { name: 'r', kind: 'Replace', state: 'Seeding', from: {}, cutover: {} };
+  return cluster.withRecord({ ...cluster.observed.record, restores: { active, history: [] } } as never);
+}
+
+describe('a restore', () => {
+  const edited = anObservedCluster().served().withSpec({ resources: HUGE }).applied();
+
+  it('stops no member until the current template has served', () => {
+    const objectionIn = ({ observed }: AnObservedCluster) =>
+      checkReplacements({ ...clusterStateForRestore(observed), members: [{ runs: 'unknown' } as never] })
+        ?.message;
+    assert.match(objectionIn(edited) ?? '', /no member has served/);
+    assert.match(objectionIn(withPendingPod(edited, 2)) ?? '', /demo-2 cannot run/);
+    assert.equal(objectionIn(edited.pod(2, { revision: 'r1+' })), undefined);
+    assert.equal(objectionIn(anObservedCluster().stuck(2, 'Unschedulable')), undefined);
+  });
+
+  it('lets a correction reach the Pods that cannot run, and holds back everything else', () => {
+    const corrected = duringRestore(withPendingPod(edited, 2)).withSpec({
+      resources: {},
+      size: 5,
+      version: '3.7.3',
+    });
+    const { spec } = corrected.plan.configuration;
+    assert.deepEqual([spec.resources, spec.size, spec.version], [{}, 3, '3.6.16']);
+    assert.equal(corrected.plan.keepsStatefulSet, false);
+    assert.equal(corrected.applied().plan.rollout.kind, 'replace');
+  });
+
+  it('keeps the template if the edit repairs nothing', () => {
+    const { plan } = duringRestore(anObservedCluster().served()).withSpec({
+      resources: HUGE,
+      onSuperseded: 'Stop',
+    });
+    assert.deepEqual([plan.keepsStatefulSet, plan.configuration.spec.resources], [true, undefined]);
+    assert.equal(plan.configuration.spec.onSuperseded, 'Stop');
+  });
+
+  it('is not held up by a size that it holds back itself', () => {
+    assert.equal(
+      clusterStateForRestore(duringRestore(anObservedCluster()).withSpec({ size: 1 }).observed).size,
+      3,
+    );
+  });
+});
+
+describe('a minor upgrade', () => {
+  const single = anObservedCluster(1).served();
+  const upgrading = single.withSpec({ version: '3.7.3', resources: HUGE }).applied();
+
+  it('is reverted at once if it has never run', () => {
+    const reverted = withPendingPod(upgrading, 0).withSpec({ version: '3.6.16', resources: {} });
+    assert.deepEqual(reverted.plan.version.version, version('3.6.16'));
+  });
+
+  it('is not reverted while its last member may be completing it', () => {
+    const starting = upgrading
+      .starting(0)
+      .pod(0, { version: version('3.7.3') })
+      .withSpec({ version: '3.6.16' });
+    assert.deepEqual(starting.plan.version.version, version('3.7.3'));
+  });
+
+  it('is not taken for the repair of Pods that another edit has broken', () => {
+    const broken = single.withSpec({ repository: 'typo/etcd' }).applied().stuck(0, 'ImagePullBackOff');
+    const { plan } = broken.withSpec({ repository: 'mirror/etcd', version: '3.7.3' });
+    assert.deepEqual(
+      [plan.configuration.spec.repository, plan.configuration.spec.version],
+      ['mirror/etcd', '3.6.16'],
+    );
+  });
+
+  it('waits for its safety backup, and so does the restart for the rest of the edit', () => {
+    const edited = anObservedCluster().served().withSpec({ version: '3.7.3' }).set({ updateRevision: 'r2' });
+    const plan = planCluster(edited.observed, { version: { reason: 'BackingUp', message: 'Waiting.' } });
+    assert.deepEqual(
+      [plan.configuration.spec.version, plan.rollout.kind, plan.isHeldBack],
+      ['3.6.16', 'waiting', true],
+    );
+  });
+});
+
+describe('a switch to TLS', () => {
+  const switching = anObservedCluster()
+    .served()
+    .withSpec({ security: { tls: {} } });
+
+  it('is in progress between its rollouts', () => {
+    const between = switching.withTls(INTERMEDIATE).served();
+    assert.deepEqual(
+      ['Ready', 'Progressing', 'TLSReady'].map((type) => between.condition(type).split(' ')[0]),
+      ['False', 'True', 'False'],
+    );
+  });
+
+  it('is complete only when the last Pod rejects plain text', () => {
+    const last = switching.withTls(ON).pod(0, { tls: INTERMEDIATE });
+    assert.equal(last.condition('TLSReady'), 'False TLSUnderWay');
+    assert.equal(last.pod(0, { tls: ON }).condition('TLSReady'), 'True Encrypted');
+  });
+
+  it('holds back nothing else if its certificates are not available', () => {
+    const obstacle = { reason: 'SecretMissing', message: 'No.' } as const;
+    const { configuration } = planCluster(switching.withSpec({ size: 5 }).observed, { tls: obstacle });
+    assert.deepEqual([configuration.tls.client, configuration.spec.size], ['plain', 5]);
+  });
+});
+
+describe('a pause', () => {
+  it('keeps the applied spec as the goal, and the status shows that an edit is pending', () => {
+    const paused = anObservedCluster().served().withSpec({ pause: true });
+    const edited = paused.withSpec({ resources: HUGE, security: { tls: {}, auth: { enabled: true } } });
+    assert.deepEqual(edited.plan.configuration, paused.plan.configuration);
+    assert.deepEqual(
+      [paused.condition('Ready'), edited.condition('Ready')],
+      ['True AsWanted', 'False Paused'],
+    );
+    assert.equal(edited.status.phase, 'Running');
+  });
+});
+
+describe('volumes', () => {
+  const storage = { updateStrategy: 'Replace', size: '512Mi' } as const;
+
+  it('that the data might not fit on hold back only the storage', () => {
+    const down = anObservedCluster(1).served().stuck(0, 'Unschedulable');
+    const { configuration, volumes } = down.withSpec({ storage, resources: HUGE, size: 3 }).plan;
+    assert.deepEqual(
+      [configuration.spec.storage, configuration.spec.resources, configuration.spec.size],
+      [undefined, HUGE, 3],
+    );
+    assert.equal(volumes.kind, 'unsafe');
+  });
+
+  it('are replaced before the scale-down that would make that impossible', () => {
+    const other = { updateStrategy: 'Replace', storageClassName: 'fast' } as const;
+    const edited = anObservedCluster().served().withSpec({ size: 1, storage: other });
+    assert.deepEqual([edited.plan.size.replicas, edited.plan.volumes.kind], [3, 'check']);
+    assert.match(edited.status.message ?? '', /scale-down to 1 follows/);
+    assert.equal(anObservedCluster(5).served().withSpec({ size: 1, storage: other }).plan.size.replicas, 3);
+  });
+});
+
+describe('a scale-down to one member', () => {
+  const running = anObservedCluster().served().later(60_000);
+
+  it('waits until a new template has served, or is reverted', () => {
+    const edited = running.withSpec({ size: 1, resources: HUGE });
+    assert.equal(edited.plan.targetSize, 3);
+    assert.equal(withPendingPod(edited.applied(), 2).plan.targetSize, 3);
+    assert.equal(running.withSpec({ size: 1 }).set({ updateRevision: 'r2' }).plan.targetSize, 1);
+  });
+});
+
+describe('a template that cannot be used', () => {
+  it('holds back neither scaling nor other objects', () => {
+    const edited = anObservedCluster()
+      .served()
+      .withSpec({ size: 5, resources: HUGE, version: '3.7.3', clientService: {} });
+    const { spec } = planCluster(edited.observed, {
+      template: { reason: 'ObjectRefused', message: 'No.' },
+    }).configuration;
+    assert.deepEqual(spec, { size: 5, version: '3.6.16', clientService: {} });
+  });
+});
