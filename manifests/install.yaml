@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:42686bd16bde6b8c4941107cd7c96a91a75ba42ff6387837a306a51d515acb03
+# Sources: sha256:c6f6e32b1da374706fdb78ef5f1118e215157576e862f89d3eb90387fadb2a01
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -2788,8 +2788,8 @@ spec:
                         request that was already used: to correct a value that is too high, remove recovery
                         and then add it again"
                 pause:
-                  description: If true, the operator applies no changes of the spec. It still reports the status and renews
-                    certificates, and the agents still repair members.
+                  description: If true, the operator applies no changes of the spec. It still reports the status, and keeps
+                    certificates, passwords and connection Secrets valid. The agents still repair members.
                   type: boolean
                   default: false
               default: {}
@@ -5462,8 +5462,8 @@ spec:
                           type: string
                           maxLength: 32
                     pause:
-                      description: If true, the operator applies no changes of the spec. It still reports the status and renews
-                        certificates, and the agents still repair members.
+                      description: If true, the operator applies no changes of the spec. It still reports the status, and keeps
+                        certificates, passwords and connection Secrets valid. The agents still repair members.
                       type: boolean
                       default: false
                   x-kubernetes-validations:

@@ -158,6 +158,10 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     'cached-dns',
     'exclusive/dead-node',
   ]),
+  {
+    ...e2eShard('e2e-overlaps', 'the saved campaigns of overlapping operations', ['exclusive/campaign']),
+    budgetMinutes: 45,
+  },
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',

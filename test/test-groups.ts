@@ -203,6 +203,7 @@ export const SHARDS: readonly TestGroup[] = [
     'property tests, the simulator, damaged backups and histories with a new seed',
     { suite: 'unit', env: { QUORATE_TEST_SEED: SEED } },
     { suite: 'simulation', files: ['simulation'], env: { SIM_SEED: SEED, SIM_STEPS: '10000000' } },
+    { suite: 'simulation', files: ['operator/campaigns'], env: { SIM_SEED: SEED, SIM_CAMPAIGNS: '40' } },
     {
       suite: 'contract',
       files: ['damaged-backups', 'faulty-stores', 'killed-restores'],

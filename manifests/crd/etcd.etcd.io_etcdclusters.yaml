@@ -1590,8 +1590,8 @@ spec:
                         request that was already used: to correct a value that is too high, remove recovery
                         and then add it again"
                 pause:
-                  description: If true, the operator applies no changes of the spec. It still reports the status and renews
-                    certificates, and the agents still repair members.
+                  description: If true, the operator applies no changes of the spec. It still reports the status, and keeps
+                    certificates, passwords and connection Secrets valid. The agents still repair members.
                   type: boolean
                   default: false
               default: {}

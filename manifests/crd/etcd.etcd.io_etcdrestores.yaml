@@ -1967,8 +1967,8 @@ spec:
                           type: string
                           maxLength: 32
                     pause:
-                      description: If true, the operator applies no changes of the spec. It still reports the status and renews
-                        certificates, and the agents still repair members.
+                      description: If true, the operator applies no changes of the spec. It still reports the status, and keeps
+                        certificates, passwords and connection Secrets valid. The agents still repair members.
                       type: boolean
                       default: false
                   x-kubernetes-validations:

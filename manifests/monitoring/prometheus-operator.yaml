@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:42686bd16bde6b8c4941107cd7c96a91a75ba42ff6387837a306a51d515acb03
+# Sources: sha256:c6f6e32b1da374706fdb78ef5f1118e215157576e862f89d3eb90387fadb2a01
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

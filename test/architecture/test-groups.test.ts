@@ -80,6 +80,7 @@ describe('test/test-groups.ts', () => {
       'e2e-applications',
       'e2e-bitnami',
       'e2e-platform',
+      'e2e-overlaps',
       'kubernetes-1.29',
       'e2e-site-loss',
       'rbac',

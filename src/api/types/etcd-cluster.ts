@@ -145,8 +145,8 @@ export interface EtcdClusterSpec {
   /** Requests a recovery from quorum loss. The operator never starts such a recovery automatically. */
   readonly recovery?: RecoverySpec;
   /**
-   * If true, the operator applies no changes of the spec. It still reports the status and renews certificates, and the
-   * agents still repair members.
+   * If true, the operator applies no changes of the spec. It still reports the status, and keeps certificates,
+   * passwords and connection Secrets valid. The agents still repair members.
    * @default false
    */
   readonly pause?: boolean;

@@ -1,22 +1,26 @@
 /** Random edits, reverts, backups, restores, pauses and faults. See docs/contributing/testing.md. */
 
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { type Campaign, drawCampaign, formatCampaign } from '../../campaign/draw-campaign.ts';
 import { PRIORITY_CLASS, STORAGE_CLASSES } from '../../campaign/field-generators.ts';
 import { CampaignRun } from '../../campaign/run-campaign.ts';
+import { readCampaigns } from '../../campaign/saved-campaigns.ts';
 import { KubeTarget } from '../campaign/kube-target.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import type { Testbed } from '../support/testbed.ts';
 
 const { CAMPAIGN_SEED, CAMPAIGN_SEEDS, CAMPAIGN_STEPS, CAMPAIGN_AT_ONCE, QUORATE_E2E_KUBE } = process.env;
-const campaigns: readonly Campaign[] = CAMPAIGN_STEPS
-  ? CAMPAIGN_STEPS.split(' ').map((file) => JSON.parse(readFileSync(file, 'utf8')))
-  : Array.from({ length: Number(CAMPAIGN_SEEDS || 1) }, (_, index) =>
-      drawCampaign(Number(CAMPAIGN_SEED || 1) + index),
-    );
+const seeds = Array.from(
+  { length: Number(CAMPAIGN_SEEDS || 1) },
+  (_, index) => Number(CAMPAIGN_SEED) + index,
+);
+const campaigns =
+  CAMPAIGN_SEED && !CAMPAIGN_STEPS
+    ? seeds.map((seed) => [`seed-${seed}`, drawCampaign(seed)] as const)
+    : readCampaigns(CAMPAIGN_STEPS?.split(' '));
 
 /** A campaign mostly waits, so two cores can run several. */
 const AT_ONCE = Number(CAMPAIGN_AT_ONCE || 3);
@@ -35,8 +39,8 @@ e2eTest(
     const results: Result[] = [];
     const queue = campaigns.entries();
     const work = async (): Promise<void> => {
-      for (const [index, campaign] of queue) {
-        results.push(await runOnTestbed(testbed, campaign, index));
+      for (const [index, [name, campaign]] of queue) {
+        results.push(await runOnTestbed(testbed, name, campaign, index));
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
@@ -44,7 +48,9 @@ e2eTest(
 
     const failures = results.flatMap(({ failure }) => failure ?? []);
     const operations = results.reduce((sum, result) => sum + result.operations, 0);
-    testbed.note(`${operations} operations on ${results.length} seeds, ${failures.length} of which failed`);
+    testbed.note(
+      `${operations} operations in ${results.length} campaigns, ${failures.length} of which failed`,
+    );
     assert.ok(failures.length === 0, failures.join('\n\n'));
   },
 );
@@ -63,16 +69,20 @@ const CLASSES = [
 
 type Result = { readonly operations: number; readonly failure?: string };
 
-async function runOnTestbed(testbed: Testbed, campaign: Campaign, index: number): Promise<Result> {
-  const { seed } = campaign;
+async function runOnTestbed(
+  testbed: Testbed,
+  name: string,
+  campaign: Campaign,
+  index: number,
+): Promise<Result> {
   const [space, twin] = testbed.spaces.slice(2 * index);
   assert.ok(space !== undefined && twin !== undefined);
-  const file = join(testbed.facts.artefacts, `campaign-${seed}`);
+  const file = join(testbed.facts.artefacts, name);
   const log = (line: string): void => appendFileSync(`${file}.log`, `${new Date().toISOString()} ${line}\n`);
   const target = new KubeTarget(testbed, space, twin, log);
   const run = new CampaignRun(campaign, target);
   const stop = new AbortController();
-  const clients = target.clients.run(seed, stop.signal);
+  const clients = target.clients.run(campaign.seed, stop.signal);
 
   try {
     log(`namespace ${space.namespace}, spec ${JSON.stringify(campaign.spec)}`);
@@ -80,19 +90,19 @@ async function runOnTestbed(testbed: Testbed, campaign: Campaign, index: number)
     await run.run().finally(() => stop.abort());
     await clients;
     await target.verifyHistory();
-    testbed.note(`seed ${seed}: ${run.operations} operations passed`);
+    testbed.note(`${name}: ${run.operations} operations passed`);
     await target.stop();
     return { operations: run.operations };
   } catch (error) {
     stop.abort();
     log(error instanceof Error && !('invariant' in error) ? String(error.stack) : errorText(error));
-    testbed.note(`seed ${seed} failed after ${run.operations} operations: ${errorText(error)}`);
+    testbed.note(`${name} failed after ${run.operations} operations: ${errorText(error)}`);
     writeFileSync(`${file}.json`, formatCampaign(campaign));
     writeFileSync(`${file}.yaml`, await target.stop());
     const replay = `The steps are:\n${formatCampaign(campaign)}\nReplay them: make campaign STEPS=${file}.json`;
     return {
       operations: run.operations,
-      failure: `Seed ${seed} failed (see ${file}.log). ${errorText(error)}\n${replay}`,
+      failure: `${name} failed (see ${file}.log). ${errorText(error)}\n${replay}`,
     };
   }
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
-import { type Campaign, drawCampaign } from '../../campaign/draw-campaign.ts';
+import type { Campaign } from '../../campaign/draw-campaign.ts';
 import type { Story } from '../chart/actions.ts';
 import type { ChartBug } from '../chart/planted-bugs.ts';
 import type { MigrationStory } from '../migration/stories.ts';
@@ -20,8 +20,8 @@ export type Batch = {
   readonly migration?: 'agents' | 'operator' | MigrationStory;
   /** Runs a release of the etcd chart instead. The runs take these stories in turn. */
   readonly stories?: readonly Story[];
-  /** Runs the campaigns of the seeds instead, or these campaigns. */
-  readonly campaigns?: 'drawn' | readonly Campaign[];
+  /** Runs these campaigns instead. */
+  readonly campaigns?: readonly Campaign[];
   readonly bug?: PlantedBug | ChartBug;
   readonly focus?: Focus;
 };
@@ -50,10 +50,9 @@ const { runMigrationStory } = await import('../migration/stories.ts');
 const { simulateCampaign } = await import('./simulate-campaign.ts');
 const runMigration = migration === 'agents' ? runAgentMigration : runOperatorMigration;
 function run(seed: number): Promise<Omit<RunResult, 'commits'>> {
-  if (campaigns !== undefined) {
-    return simulateCampaign(
-      (campaigns === 'drawn' ? undefined : campaigns[seed - firstSeed]) ?? drawCampaign(seed),
-    );
+  const campaign = campaigns?.[seed - firstSeed];
+  if (campaign !== undefined) {
+    return simulateCampaign(campaign);
   }
   if (migration !== undefined && migration !== 'agents' && migration !== 'operator') {
     return runMigrationStory(seed, migration);
