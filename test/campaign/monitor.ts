@@ -134,6 +134,14 @@ export class Monitor {
     const { version, pause } = now.cluster.spec;
     const isUnseen =
       pause === true || now.cluster.status?.observedGeneration !== now.cluster.metadata.generation;
+    // A hibernated cluster gets Pods only after the operator has seen the spec that resumes it.
+    for (const [each, requestedMs] of this.#previous?.statefulSet?.spec.replicas === 0
+      ? this.#requestedMs
+      : []) {
+      if (Number.isFinite(requestedMs) && this.#previous?.members.length === 0) {
+        this.#requestedMs.delete(each);
+      }
+    }
     for (const each of [version, ...(isUnseen ? this.#requestedMs.keys() : [])]) {
       this.#requestedMs.set(each, Math.max(now.atMs, this.#requestedMs.get(each) ?? 0));
     }
