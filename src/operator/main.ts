@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
+import { Registry } from 'prom-client';
 import {
   type LeadershipOutcome,
   leadWhenElected,
@@ -256,7 +257,6 @@ const OPERATOR_LABELS = {
 type Listener = { readonly address: ListenAddress; readonly endpoints: Endpoints };
 
 function listenersOf(config: OperatorConfig, metrics: OperatorMetrics, state: State): readonly Listener[] {
-  const { registry } = metrics;
   const health: Endpoints = {
     '/healthz': async () => plainTextResponse(200, 'ok\n'),
     // A replica that is waiting for the Lease is also ready, because it can take over.
@@ -266,8 +266,8 @@ function listenersOf(config: OperatorConfig, metrics: OperatorMetrics, state: St
   const metricsEndpoints: Endpoints = {
     '/metrics': async () => ({
       status: 200,
-      body: await registry.metrics(),
-      contentType: registry.contentType,
+      body: await metrics.scrape(),
+      contentType: Registry.PROMETHEUS_CONTENT_TYPE,
     }),
   };
   const candidates = [

@@ -9,7 +9,8 @@ import type { UpgradeCounts } from './cluster/reconcile/upgrade-turns.ts';
 
 /** The metrics of the operator and of its clusters. */
 export type OperatorMetrics = ResettableClusterMetrics & {
-  readonly registry: Registry;
+  /** Returns all metrics in Prometheus' text format, in pieces. */
+  scrape(): Promise<Iterable<string>>;
   readonly apiCalls: Counter<'resource' | 'verb' | 'outcome'>;
   readonly leading: Gauge;
   readonly reviews: Counter<'outcome'>;
@@ -55,7 +56,7 @@ export function createOperatorMetrics(
 
   return {
     ...ofClusters,
-    registry,
+    scrape: async () => prepend(await registry.metrics(), ofClusters.renderClusters()),
     followRehearsals: createRehearsalMetrics(registers),
     followUpgrades: createUpgradeMetrics(registers),
     apiCalls: new Counter({
@@ -82,6 +83,11 @@ export function createOperatorMetrics(
       }
     },
   };
+}
+
+function* prepend(first: string, rest: Iterable<string>): Iterable<string> {
+  yield first;
+  yield* rest;
 }
 
 function createUpgradeMetrics(registers: Registry[]): OperatorMetrics['followUpgrades'] {

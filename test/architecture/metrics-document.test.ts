@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Registry } from 'prom-client';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { archiveMetricsOf, NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
+import { scrapeText } from '../support/scrape-text.ts';
 import { namesUnder } from './reference-tables.ts';
 import { readText } from './source-files.ts';
 
@@ -16,26 +16,25 @@ function documentedUnder(heading: string): readonly string[] {
 }
 
 /** Returns the names of the metrics that quorate defines, without the standard process metrics. */
-function namesIn(registry: Registry): readonly string[] {
-  return registry
-    .getMetricsAsArray()
-    .map(({ name }) => name)
+function namesIn(text: string): readonly string[] {
+  return [...text.matchAll(/^# TYPE (\S+)/gm)]
+    .map(([, name = '']) => name)
     .filter((name) => /^(etcd|quorate)_/.test(name))
     .toSorted();
 }
 
 describe('docs/reference/metrics.md', () => {
-  it('lists exactly the metrics of the operator', () => {
+  it('lists exactly the metrics of the operator', async () => {
     assert.deepEqual(
       documentedUnder('## Operator metrics'),
-      namesIn(createOperatorMetrics(() => 0).registry),
+      namesIn(await scrapeText(createOperatorMetrics(() => 0))),
     );
   });
 
-  it('lists exactly the metrics of the agent', () => {
+  it('lists exactly the metrics of the agent', async () => {
     const metrics = createAgentMetrics();
     metrics.registerCertificateExpiry(() => []);
-    assert.deepEqual(documentedUnder('## Agent metrics'), namesIn(metrics.registry));
+    assert.deepEqual(documentedUnder('## Agent metrics'), namesIn(await metrics.registry.metrics()));
   });
 
   it('lists exactly the metrics of the archive', () => {

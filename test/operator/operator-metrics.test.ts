@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterStats } from '../../src/operator/cluster/status/compute-metric-values.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
+import { scrapeText } from '../support/scrape-text.ts';
 
 /** Returns the series of a metric, such as `etcd_cluster_size{…} 3`. */
 async function seriesOf(
   metrics: ReturnType<typeof createOperatorMetrics>,
   name: string,
 ): Promise<readonly string[]> {
-  const lines = (await metrics.registry.metrics()).split('\n');
+  const lines = (await scrapeText(metrics)).split('\n');
   return lines.filter((line) => line.startsWith(`${name}{`) || line.startsWith(`${name} `));
 }
 
@@ -46,7 +47,7 @@ describe('the metrics of the operator', () => {
     metrics.setCertificates('a', 'demo', [expiry]);
     metrics.setSchedules('a', 'demo', [nightly]);
     const countSeries = async (): Promise<number> =>
-      [...(await metrics.registry.metrics()).matchAll(/cluster="demo"/g)].length;
+      [...(await scrapeText(metrics)).matchAll(/cluster="demo"/g)].length;
     assert.ok((await countSeries()) >= 5);
     metrics.forgetClusters();
     assert.equal(await countSeries(), 0);
@@ -136,6 +137,47 @@ describe('the metrics of the operator', () => {
     ]);
     assert.deepEqual(await seriesOf(metrics, 'quorate_operator_reconcile_duration_seconds_count'), [
       'quorate_operator_reconcile_duration_seconds_count 4',
+    ]);
+  });
+
+  it('are generated in small pieces for a large fleet, from the state at the start of the scrape', async () => {
+    const metrics = createOperatorMetrics(() => 0);
+    const clusters = Array.from({ length: 2_000 }, (_, index) => `etcd-${index}`);
+    let reads = 0;
+    const schedule = {
+      name: 'nightly',
+      lastVerifiedMs: undefined,
+      late: undefined,
+      get lastSuccessMs() {
+        reads += 1;
+        return 90_000;
+      },
+    };
+    for (const cluster of clusters) {
+      metrics.setSchedules('a', cluster, [schedule]);
+    }
+
+    const scrape = await metrics.scrape();
+    metrics.forgetClusters();
+    const series: string[] = [];
+    for (const piece of scrape) {
+      series.push(...(piece.match(/^quorate_backup_last_success.*/gm) ?? []));
+      assert.ok(piece.length < 20_000, `a piece has ${piece.length} characters`);
+      assert.equal(reads, series.length, 'no series is computed before its piece');
+    }
+    const name = 'quorate_backup_last_success_timestamp_seconds';
+    assert.deepEqual(
+      series,
+      clusters.map((cluster) => `${name}{cluster="${cluster}",namespace="a",backup="nightly"} 90`),
+    );
+  });
+
+  it('escape the values of labels', async () => {
+    const metrics = createOperatorMetrics(() => 0);
+    const schedule = { name: 'a"b\\c\nd', lastSuccessMs: 0, lastVerifiedMs: 0, late: undefined };
+    metrics.setSchedules('a', 'demo', [schedule]);
+    assert.deepEqual(await seriesOf(metrics, 'quorate_backup_late'), [
+      String.raw`quorate_backup_late{cluster="demo",namespace="a",backup="a\"b\\c\nd"} 0`,
     ]);
   });
 

@@ -15,6 +15,7 @@ import { CLUSTER } from '../support/member-view-fixture.ts';
 import { type Served, servedBy, unservedIn } from '../support/metrics-in-queries.ts';
 import { anObservedCluster } from '../support/observed-cluster-fixture.ts';
 import { anAgentReport } from '../support/observed-objects-fixture.ts';
+import { scrapeText } from '../support/scrape-text.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
@@ -57,7 +58,7 @@ async function readOperatorMetrics(t: TestContext, scenario: Scenario): Promise<
   const metadata = { name: 'daily', namespace: 'default', uid: 'u', resourceVersion: '1' };
   metrics.followRehearsals(() => [readRestore({ metadata, spec })]);
   metrics.observeQueue({ kind: 'finished', key: 'default/demo', result: 'again', durationMs: 1 });
-  return metrics.registry.metrics();
+  return scrapeText(metrics);
 }
 
 /** Returns etcd's metrics. Waits for the first peer round-trip measurement, which etcd takes after 30 s. */

@@ -8,6 +8,7 @@ import type { Expiry } from '../../src/operator/tls/certificate-reconcile-types.
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
 import { readRestore } from '../../src/resources/read/parse-restore-resource.ts';
 import { type AnObservedCluster, SETTINGS } from './observed-cluster-fixture.ts';
+import { scrapeText } from './scrape-text.ts';
 
 /** A state that lasts for some minutes. */
 export type Span = {
@@ -64,9 +65,7 @@ export async function scrapedSeries(spans: readonly Span[]): Promise<readonly Sc
       }
       counters = countersAfter(counters, span);
       const own =
-        metrics === undefined
-          ? new Map()
-          : seriesIn(await metrics.registry.metrics(), `operator-${operators}`);
+        metrics === undefined ? new Map() : seriesIn(await scrapeText(metrics), `operator-${operators}`);
       scrapes.push(new Map([...own, ...counters, ...Object.entries(span.others ?? {})]));
     }
   }

@@ -12,12 +12,14 @@ export type ResettableClusterMetrics = ClusterMetrics & {
    * Removes the metrics of all clusters. Called when this process loses leadership, because the values would go stale.
    */
   forgetClusters(): void;
+  /** Returns the gauges that are not in the registry, in Prometheus' text format and in pieces of a limited size. */
+  renderClusters(): Iterable<string>;
 };
 
 /** The last reported state of a cluster. A field is undefined until it is first reported. */
-type ClusterState = {
-  readonly namespace: string;
-  readonly cluster: string;
+type ReportedCluster = {
+  /** The labels cluster and namespace, in Prometheus' text format. */
+  readonly labels: string;
   readonly figures?: ClusterStats;
   /** When each learner was first seen as a learner, in milliseconds since the Unix epoch. */
   readonly learningSinceMs?: ReadonlyMap<string, number>;
@@ -25,36 +27,32 @@ type ClusterState = {
   readonly schedules?: readonly ObservedSchedule[];
 };
 
-/** A sample's labels, in addition to cluster and namespace, and its value. An undefined value is not exported. */
-type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | undefined];
+/** The value of the gauge's own label, if it has one, and the value of the sample. An undefined value is not exported. */
+type Sample = { readonly labelValue?: string; readonly value: number | undefined };
+
+type ClusterGauge = {
+  readonly name: string;
+  readonly help: string;
+  readonly samplesOf: (state: ReportedCluster) => readonly Sample[];
+  /** The name of a label in addition to cluster and namespace. */
+  readonly label: string | undefined;
+};
+
+/** A piece of this size is sent and collected before the garbage collector would move it to the old generation. */
+const PIECE_CHARACTERS = 16_384;
 
 /** Registers the per-cluster gauges. `nowMs` returns the wall-clock time. */
 export function createClusterMetrics(nowMs: () => number, registers: Registry[]): ResettableClusterMetrics {
-  const clusters = new Map<string, ClusterState>();
-  const update = (namespace: string, cluster: string, part: Partial<ClusterState>): void => {
+  const clusters = new Map<string, ReportedCluster>();
+  const update = (namespace: string, cluster: string, part: Partial<ReportedCluster>): void => {
     const key = keyOf(namespace, cluster);
-    clusters.set(key, { ...clusters.get(key), namespace, cluster, ...part });
+    const before = clusters.get(key) ?? { labels: `cluster="${cluster}",namespace="${namespace}"` };
+    clusters.set(key, { ...before, ...part });
   };
 
-  const addGauge: AddGauge = (name, help, samplesOf, label) => {
-    new Gauge({
-      name,
-      help,
-      labelNames: ['cluster', 'namespace', ...(label === undefined ? [] : [label])],
-      registers,
-      collect() {
-        this.reset();
-        for (const state of clusters.values()) {
-          const { cluster, namespace } = state;
-          for (const [labels, value] of samplesOf(state)) {
-            if (value !== undefined) {
-              this.set({ cluster, namespace, ...labels }, value);
-            }
-          }
-        }
-      },
-    });
-  };
+  const gauges: ClusterGauge[] = [];
+  const addGauge: AddGauge = (name, help, samplesOf, label) =>
+    void gauges.push({ name, help, samplesOf, label });
 
   const { size, health } = createSizeAndHealthGauges(registers);
   addClusterGauges(addGauge);
@@ -87,7 +85,45 @@ export function createClusterMetrics(nowMs: () => number, registers: Registry[])
       health.reset();
       clusters.clear();
     },
+    renderClusters: () => renderGauges(gauges, [...clusters.values()]),
   };
+}
+
+/**
+ * prom-client keeps several objects for each series until the next scrape. With thousands of clusters, those objects
+ * cause full garbage collections that cost more than the scrape itself, so these gauges are written directly.
+ */
+function* renderGauges(
+  gauges: readonly ClusterGauge[],
+  states: readonly ReportedCluster[],
+): Iterable<string> {
+  for (const gauge of gauges) {
+    let piece = `\n# HELP ${gauge.name} ${gauge.help}\n# TYPE ${gauge.name} gauge\n`;
+    for (const state of states) {
+      piece += renderSamples(gauge, state);
+      if (piece.length >= PIECE_CHARACTERS) {
+        yield piece;
+        piece = '';
+      }
+    }
+    yield piece;
+  }
+}
+
+function renderSamples({ name, samplesOf, label }: ClusterGauge, state: ReportedCluster): string {
+  let text = '';
+  for (const { labelValue = '', value } of samplesOf(state)) {
+    if (value !== undefined) {
+      const own = label === undefined ? '' : `,${label}="${escapeLabel(labelValue)}"`;
+      text += `${name}{${state.labels}${own}} ${value}\n`;
+    }
+  }
+  return text;
+}
+
+/** The name of an etcd member, unlike that of a Kubernetes object, can contain any character. */
+function escapeLabel(value: string): string {
+  return value.replace(/[\\"\n]/g, (character) => (character === '\n' ? '\\n' : `\\${character}`));
 }
 
 /** Creates the size and health gauges, under the names that existing dashboards use. */
@@ -111,7 +147,7 @@ function createSizeAndHealthGauges(registers: Registry[]) {
 type AddGauge = (
   name: string,
   help: string,
-  samplesOf: (state: ClusterState) => readonly Sample[],
+  samplesOf: (state: ReportedCluster) => readonly Sample[],
   label?: string,
 ) => void;
 
@@ -126,7 +162,7 @@ function learnersSince(
 function addClusterGauges(addGauge: AddGauge): void {
   const add = (name: string, help: string, of: (figures: ClusterStats) => number | undefined): void =>
     addGauge(`quorate_cluster_${name}`, help, ({ figures }) =>
-      figures === undefined ? [] : [[{}, of(figures)]],
+      figures === undefined ? [] : [{ value: of(figures) }],
     );
 
   add('members_wanted', 'Desired number of members (spec.size).', ({ desiredSize }) => desiredSize);
@@ -171,12 +207,16 @@ function addMemberGauges(addGauge: AddGauge): void {
   const each = (
     name: string,
     help: string,
-    of: (member: ClusterStats['members'][number], state: ClusterState) => number | undefined,
+    of: (member: ClusterStats['members'][number], state: ReportedCluster) => number | undefined,
   ): void =>
     addGauge(
       `quorate_member_${name}`,
       help,
-      (state) => (state.figures?.members ?? []).map((member) => [{ member: member.name }, of(member, state)]),
+      (state) =>
+        (state.figures?.members ?? []).map((member) => ({
+          labelValue: member.name,
+          value: of(member, state),
+        })),
       'member',
     );
   each(
@@ -199,7 +239,10 @@ function addCertificateGauges(addGauge: AddGauge, nowMs: () => number): void {
     'quorate_certificate_expiry_seconds',
     'Seconds until a cluster certificate expires; negative after expiry.',
     ({ expiries = [] }) =>
-      expiries.map(({ certificate, notAfterMs }) => [{ certificate }, seconds(notAfterMs - nowMs())]),
+      expiries.map(({ certificate, notAfterMs }) => ({
+        labelValue: certificate,
+        value: seconds(notAfterMs - nowMs()),
+      })),
     'certificate',
   );
 }
@@ -209,7 +252,8 @@ function addScheduleGauges(addGauge: AddGauge): void {
     addGauge(
       `quorate_backup_${name}`,
       help,
-      ({ schedules = [] }) => schedules.map((schedule) => [{ backup: schedule.name }, of(schedule)]),
+      ({ schedules = [] }) =>
+        schedules.map((schedule) => ({ labelValue: schedule.name, value: of(schedule) })),
       'backup',
     );
 

@@ -1,11 +1,13 @@
 /** Serves simple HTTP endpoints, such as `/healthz`, `/readyz` and `/metrics`. */
 import type { RequestListener, Server } from 'node:http';
+import { pipeline, Readable } from 'node:stream';
 import { createBoundedServer, type HttpServerTimeouts } from '../../../runtime/http-server-with-limits.ts';
 import { type ListenAddress, listenAt } from '../../../runtime/listen-address.ts';
 
 export type EndpointResponse = {
   readonly status: number;
-  readonly body: string;
+  /** Pieces are generated only as fast as the client reads them. */
+  readonly body: string | Iterable<string>;
   readonly contentType: string;
 };
 
@@ -29,7 +31,8 @@ export async function serveEndpoints(
         'content-type': endpoint.contentType,
         'cache-control': 'no-store',
       });
-      response.end(endpoint.body);
+      // After an error, the connection is closed, so the client sees that the response is incomplete.
+      pipeline(Readable.from(endpoint.body, { highWaterMark: 1 }), response, () => undefined);
     });
   };
   const server = createBoundedServer(CONNECTION_LIMITS, listener, timeouts);

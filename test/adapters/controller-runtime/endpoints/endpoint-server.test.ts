@@ -14,8 +14,8 @@ const ENDPOINTS: Endpoints = {
   },
 };
 
-async function serve(t: TestContext): Promise<string> {
-  const server = await serveEndpoints(ENDPOINTS, { host: '127.0.0.1', port: 0 });
+async function serve(t: TestContext, endpoints = ENDPOINTS): Promise<string> {
+  const server = await serveEndpoints(endpoints, { host: '127.0.0.1', port: 0 });
   t.after(() => {
     server.closeAllConnections();
     server.close();
@@ -34,6 +34,18 @@ describe('the HTTP endpoints of the operator', () => {
     assert.deepEqual(await request(`${origin}/healthz`), [200, 'ok\n']);
     assert.deepEqual(await request(`${origin}/healthz?verbose`), [200, 'ok\n']);
     assert.deepEqual(await request(`${origin}/healthz`, 'HEAD'), [200, '']);
+  });
+
+  it('send a body in pieces, and break the connection if a piece cannot be generated', async (t) => {
+    function* pieces(fails: boolean): Iterable<string> {
+      yield* ['one\n', '', 'two\n'];
+      assert.ok(!fails);
+    }
+    const endpoint = (fails: boolean) => async () => ({ ...plainTextResponse(200, ''), body: pieces(fails) });
+    const origin = await serve(t, { '/complete': endpoint(false), '/incomplete': endpoint(true) });
+    await assert.rejects(request(`${origin}/incomplete`));
+    assert.deepEqual(await request(`${origin}/complete`), [200, 'one\ntwo\n']);
+    assert.deepEqual(await request(`${origin}/complete`, 'HEAD'), [200, '']);
   });
 
   it('forbid caching', async (t) => {
