@@ -19,7 +19,7 @@ export type QuietLoad = OperatorLoad & {
   readonly callsPerSecond: number;
   /** Without scrapes of the metrics. */
   readonly cpuPercent: number;
-  /** The CPU time of one scrape. */
+  /** The mean CPU time of a scrape, without the idle load during the scrape. */
   readonly scrapeMs: number;
 };
 
@@ -34,6 +34,8 @@ const POLL_MS_MIN = 100;
 /** The pause after a scrape, as a multiple of its duration. Frequent scrapes of many clusters would slow the operator. */
 const PAUSE_PER_SCRAPE = 10;
 const POLL_MS_MAX = 10_000;
+/** /proc counts CPU time in steps of 10 ms, and a single scrape may or may not include a full garbage collection. */
+const SCRAPES = 20;
 
 export async function readOperatorLoad(operator: OperatorProcess): Promise<OperatorLoad> {
   const text = await operator.metrics();
@@ -76,10 +78,21 @@ export async function measureQuiet(
     callsByVerb: Object.fromEntries(calls),
     reconciles: after.reconciles - before.reconciles,
     cpuSeconds,
-    scrapeMs: round(after.cpuSeconds * 1_000 - idleCpuMs),
+    scrapeMs: round(await measureScrapeMs(operator, cpuSeconds / seconds)),
     callsPerSecond: round(apiCalls / seconds),
     cpuPercent: round((cpuSeconds / seconds) * 100),
   };
+}
+
+/** `idleShare` is the share of one core that the operator uses without scrapes. */
+async function measureScrapeMs(operator: OperatorProcess, idleShare: number): Promise<number> {
+  const startedMs = performance.now();
+  const before = readProcessUsage(operator.pid).cpuMs;
+  for (let scrape = 0; scrape < SCRAPES; scrape++) {
+    await operator.metrics();
+  }
+  const cpuMs = readProcessUsage(operator.pid).cpuMs - before;
+  return Math.max(0, cpuMs - idleShare * (performance.now() - startedMs)) / SCRAPES;
 }
 
 export function waitUntilLeader(operator: OperatorProcess, signal: AbortSignal): Promise<void> {

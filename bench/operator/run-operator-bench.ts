@@ -8,6 +8,7 @@ import { wholeNumber } from '../../src/runtime/cli/option-values.ts';
 import { exitOnUsageErrors } from '../../src/runtime/cli/usage-errors.ts';
 import { jsonOption, parsePositiveNumber } from '../harness/options.ts';
 import { runBenchmark, trackMachineLoad } from '../harness/runner.ts';
+import { compareGrowth } from './compare-growth.ts';
 import { readDeployedNodeOptions } from './deployed-node-options.ts';
 import { measureScale, type ScaleFigures } from './measure-scale.ts';
 import { renderScale } from './scale-table.ts';
@@ -91,7 +92,14 @@ const status = await runBenchmark(command, async ({ signal, log }) => {
   }
   const machine = readMachine();
   return {
-    json: { nodeVersion: process.versions.node, flags, environment, machine, measured },
+    json: {
+      nodeVersion: process.versions.node,
+      flags,
+      environment,
+      machine,
+      measured,
+      growth: compareGrowth(measured),
+    },
     render: (paint) => renderScale(measured, machine, paint),
     problems: [],
   };

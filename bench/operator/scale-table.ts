@@ -1,6 +1,8 @@
 import type { Paint } from '../../src/runtime/terminal/text-colors.ts';
 import { describeMachine, formatVerdict, renderTable } from '../harness/report.ts';
 import type { Machine } from '../harness/runner.ts';
+import { round } from '../harness/statistics.ts';
+import { compareGrowth } from './compare-growth.ts';
 import type { ScaleFigures } from './measure-scale.ts';
 
 type Row = {
@@ -14,6 +16,11 @@ const MANY = { clusters: 1_000, residentMB: 300, cpuPercent: 5 };
 const FEW = { clusters: 5, residentMB: 100 };
 const QUIET_CALLS_PER_SECOND = 1;
 const DETECTION_SECONDS = 10;
+/**
+ * An idle operator repeats its work at this interval. A shorter measurement misses the checks of the Secrets in a small
+ * fleet, whose clusters are all new, but not in a large fleet, which takes longer to create.
+ */
+const IDLE_CYCLE_SECONDS = 600;
 
 const multipleOfMany = (clusters: number): number => Math.max(1, clusters / MANY.clusters);
 
@@ -68,6 +75,10 @@ const ROWS: readonly Row[] = [
       isMet: ({ quiet, clusters }) => quiet.cpuPercent <= MANY.cpuPercent * multipleOfMany(clusters),
     },
   },
+  {
+    name: 'reconciles per cluster when idle',
+    show: ({ quiet, clusters }) => fixed(quiet.reconciles / clusters),
+  },
   { name: 'CPU time per scrape of the metrics, ms', show: ({ quiet }) => fixed(quiet.scrapeMs) },
   {
     name: 'time from an edit to its status update, s',
@@ -111,7 +122,23 @@ export function renderScale(measured: readonly ScaleFigures[], machine: Machine,
   ]);
   const note =
     'A pair of values is median / 99th percentile. Other load on the machine makes the results worse.';
-  return `${describeMachine(machine)}.\n${renderTable(head, rows, paint, 1)}\n${note}\n`;
+  return `${describeMachine(machine)}.\n${renderTable(head, rows, paint, 1)}\n${note}\n${renderGrowth(measured, paint)}`;
+}
+
+function renderGrowth(measured: readonly ScaleFigures[], paint: Paint): string {
+  const rows = compareGrowth(measured).map(({ name, ratio, ratioMax }) => [
+    name,
+    ratio === undefined
+      ? 'too small to measure'
+      : `${fixed(ratio)}× ${formatVerdict(ratio <= ratioMax, paint)}`,
+    `≤ ${round(ratioMax)}×`,
+  ]);
+  const warning = measured.some(({ quiet }) => quiet.seconds % IDLE_CYCLE_SECONDS !== 0)
+    ? `The idle ratio compares the same work only with --quiet-seconds ${IDLE_CYCLE_SECONDS}.\n`
+    : '';
+  return rows.length === 0
+    ? ''
+    : `\n${renderTable(['growth of the cost', 'ratio', 'target'], rows, paint, 1)}\n${warning}`;
 }
 
 function fixed(value: number): string {
