@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { ETCD_CLUSTER_SCHEMA } from '../api/generated/etcd-cluster-schema.ts';
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import { pickValidFields } from '../api/validation/validate-against-crd-schema.ts';
-import { canonicalJson, isSameJson } from '../runtime/canonical-json.ts';
+import { canonicalJson, isSameJson } from '../model/canonical-json.ts';
 import { type TlsMode, tlsModeIn, tlsModeText } from './tls-mode.ts';
 
 export const CONFIGURATION_ANNOTATION = 'etcd.etcd.io/configuration';

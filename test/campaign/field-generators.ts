@@ -38,7 +38,7 @@ const RESOURCES = ['40m', '50m', '60m'].map((cpu) => ({
   limits: { memory: '512Mi' },
 }));
 
-export function valueAt(spec: AnyModel, path: string): AnyModel {
+function valueAt(spec: AnyModel, path: string): AnyModel {
   return path.split('.').reduce((parent, name) => parent?.[name], spec);
 }
 

@@ -161,7 +161,7 @@ export function isDeleting(object: AnyModel): boolean {
   return object.metadata.deletionTimestamp !== undefined;
 }
 
-export function hasClientTls({ security }: AnyModel): boolean {
+function hasClientTls({ security }: AnyModel): boolean {
   return security?.tls?.enabled === true;
 }
 

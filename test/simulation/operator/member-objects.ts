@@ -221,7 +221,7 @@ export function stuckStatusOf(stage: Stage, { metadata, spec }: Json): Json {
   if (message) {
     return { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }] };
   }
-  const waiting = { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` };
+  const waiting = { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` }; // prose-check: allow
   return image.includes(MISSING) ? { containerStatuses: [{ name: 'etcd', state: { waiting } }] } : undefined;
 }
 

@@ -3,6 +3,7 @@
 import { parseQuantity } from '../../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../../api/types/etcd-cluster.ts';
 import { volumeSizeOf } from '../../../api/validation/storage-rules.ts';
+import { isSameJson } from '../../../model/canonical-json.ts';
 import { parseEtcdOptions } from '../../../model/etcd-options.ts';
 import {
   DEFAULT_ETCD_VERSION,
@@ -14,7 +15,6 @@ import type { Configuration } from '../../../resources/configuration-record.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { PLAIN, tlsModeText } from '../../../resources/tls-mode.ts';
 import { jwtOf } from '../../../resources/token-signing-key.ts';
-import { isSameJson } from '../../../runtime/canonical-json.ts';
 
 /** Returns the observation with another spec, for the rules that must see a part of the spec as it was held back. */
 export function withSpec<T extends ObservedCluster>(observed: T, spec: EtcdClusterSpec): T {

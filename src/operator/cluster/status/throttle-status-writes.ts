@@ -1,6 +1,6 @@
 import type { EtcdClusterStatus, MemberStatus } from '../../../api/types/cluster-status.ts';
 import type { Condition } from '../../../api/types/kubernetes.ts';
-import { isSameJson } from '../../../runtime/canonical-json.ts';
+import { isSameJson } from '../../../model/canonical-json.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 
 /** What to do with a newly computed status. */
