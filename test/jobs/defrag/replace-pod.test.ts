@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
-import { replacePod } from '../../../src/jobs/defrag/replace-pod.ts';
+import { checkReplacement, replacePod } from '../../../src/jobs/defrag/replace-pod.ts';
+import { aClusterObjectSet } from '../../operator/cluster-objects-fixture.ts';
 import type { AnyModel } from '../../support/any-object.ts';
 
 const POD = { namespace: 'shop', name: 'demo-1' };
@@ -50,5 +51,30 @@ describe('replacing the Pod of a member', () => {
     const api = anApi([aPod('a', true)], ACCEPTED);
     const why = 'the new Pod demo-1 is not ready';
     assert.deepEqual(await replacePod(api, POD, 0, t.signal), { kind: 'not-ready', why });
+  });
+});
+
+describe('the check before a member is restarted for defragmentation', () => {
+  function check(facts: Parameters<typeof aClusterObjectSet>[0], signal: AbortSignal) {
+    const { children } = aClusterObjectSet(facts);
+    const read = async (type: AnyModel, { name }: AnyModel): Promise<Outcome<AnyModel>> => {
+      const found = children.find(([{ kind }, { metadata }]) => kind === type.kind && metadata.name === name);
+      return found ? { kind: 'done', value: found[1] } : { kind: 'not-found', message: 'no such object' };
+    };
+    const members = ['demo-0', 'demo-1', 'demo-2'];
+    return checkReplacement({ read }, { cluster: 'demo', namespace: 'shop' }, members, signal);
+  }
+
+  it('passes if the members serve with the current template', async (t) => {
+    assert.equal(await check({}, t.signal), undefined);
+  });
+
+  it('does not let the Job be the first to try a template', async (t) => {
+    assert.match((await check({ revision: 'r2' }, t.signal)) ?? '', /no member has served/);
+  });
+
+  it('fails while a Pod or the StatefulSet is missing', async (t) => {
+    assert.match((await check({ pods: 2 }, t.signal)) ?? '', /another Pod is being replaced/);
+    assert.match((await check({ hasSet: false }, t.signal)) ?? '', /StatefulSet cannot be read/);
   });
 });
