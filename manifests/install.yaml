@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:c6f6e32b1da374706fdb78ef5f1118e215157576e862f89d3eb90387fadb2a01
+# Sources: sha256:f7b8fbeead14bc97341cfe3469e9d44cbe310e457ec4d4c515324974f006fb27
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -6452,7 +6452,6 @@ spec:
           imagePullPolicy: IfNotPresent
           command:
             - /usr/local/bin/node
-            - --max-semi-space-size=1
             - /app/bin/quorate.cjs
             - operator
           args:

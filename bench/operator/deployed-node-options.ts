@@ -39,9 +39,14 @@ const FOR_NODE = /^(MALLOC|UV|NODE)_/;
 /** V8's heap limit as a fraction of the container's memory limit. With Node 24, it was 259 MiB of 512 MiB. */
 const HEAP_SHARE = 0.5;
 
+/** Returns the size that Node 24 chooses for half of the young generation. Measured with limits from 512Mi to 2560Mi. */
+function semiSpaceMiBOf(limitMiB: number): number {
+  return limitMiB <= 512 ? 1 : limitMiB <= 1_024 ? 16 : 32;
+}
+
 /**
  * Reads the options from `manifests/install.yaml`. Outside a container there is no memory limit, and V8 collects
- * garbage later if it has more memory, so this function adds the heap limit that V8 would have in the container.
+ * garbage later if it has more memory, so this function adds the heap sizes that V8 would have in the container.
  * The manual advises the default memory limit for each 1,000 clusters.
  */
 export function readDeployedNodeOptions(clusters: number): NodeOptions {
@@ -52,9 +57,13 @@ export function readDeployedNodeOptions(clusters: number): NodeOptions {
       const variables = env.flatMap(({ name, value }) =>
         FOR_NODE.test(name) && value !== undefined ? [[name, value] as const] : [],
       );
-      const heapMiB = Number.parseInt(resources.limits.memory, 10) * HEAP_SHARE * Math.ceil(clusters / 1_000);
+      const limitMiB = Number.parseInt(resources.limits.memory, 10) * Math.ceil(clusters / 1_000);
       return {
-        flags: [...command.filter((word) => word.startsWith('--')), `--max-old-space-size=${heapMiB}`],
+        flags: [
+          `--max-old-space-size=${limitMiB * HEAP_SHARE}`,
+          `--max-semi-space-size=${semiSpaceMiBOf(limitMiB)}`,
+          ...command.filter((word) => word.startsWith('--')),
+        ],
         environment: Object.fromEntries(variables),
       };
     }

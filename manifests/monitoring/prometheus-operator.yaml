@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:c6f6e32b1da374706fdb78ef5f1118e215157576e862f89d3eb90387fadb2a01
+# Sources: sha256:f7b8fbeead14bc97341cfe3469e9d44cbe310e457ec4d4c515324974f006fb27
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

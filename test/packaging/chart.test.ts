@@ -18,7 +18,7 @@ import { operatorCommand } from '../../src/operator/command.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { LOG_LEVELS } from '../../src/runtime/log-level.ts';
-import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../../src/runtime/low-memory-settings.ts';
+import { LOW_MEMORY_ENVIRONMENT } from '../../src/runtime/low-memory-settings.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -69,8 +69,6 @@ describe('the values', () => {
     assert.deepEqual([...Object(schemaAt('logLevel.enum'))].toSorted(), [...LOG_LEVELS].toSorted());
     assert.deepEqual(schemaAt('sidecarMode.enum'), ['auto', 'native', 'ordinary']);
     assert.deepEqual(schemaAt('env.default'), LOW_MEMORY_ENVIRONMENT);
-    const frugal = new Set(LOW_MEMORY_NODE_FLAGS);
-    assert.ok([...Object(schemaAt('nodeFlags.default'))].every((flag) => frugal.has(flag)));
   });
 });
 

@@ -56,10 +56,8 @@ concurrentUpgrades: 5
 # The minimum level of log messages.
 logLevel: info
 
-# Node.js flags for the operator. The default limits the young generation of the heap to 1 MiB. Together with
-# the default `env`, this reduces resident memory.
-nodeFlags:
-  - --max-semi-space-size=1
+# Node.js flags for the operator. By default, Node.js sizes its heap from the memory limit.
+nodeFlags: []
 
 # Environment variables of the operator, such as proxy settings. The defaults make glibc return freed memory
 # to the operating system.
