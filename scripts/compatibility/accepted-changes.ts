@@ -123,4 +123,8 @@ export const ACCEPTED_CHANGES: readonly { readonly reason: string; readonly chan
       'Bitnami withdrew its images, so the agent image now changes the owner instead. Other images are still used.',
     changes: ['chart etcd: values.volumePermissions.image has another default (74234e)'],
   },
+  {
+    reason: 'With the default memory limit, Node chooses the size that the flag set.',
+    changes: ['chart etcd-operator: values.nodeFlags has another default (4f53cd)'],
+  },
 ];

@@ -6,7 +6,7 @@ import type { ClusterFacts, MemberFacts } from '../model/restore/state-machine-t
 import { entriesSinceStart } from '../model/restore-revision-bump.ts';
 import { isFrozenForRestore } from '../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
-import { isAuthSettled } from './desired-auth-state.ts';
+import { isAuthPaused, isAuthSettled } from './desired-auth-state.ts';
 import { desiredSizeOf, isEphemeral } from './desired-spec.ts';
 import { clusterIdOf, migrationOfCluster } from './members/cluster-formation-state.ts';
 import { confirmedMembersOf } from './members/confirmed-member-list.ts';
@@ -35,6 +35,7 @@ export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts 
     isEphemeral: isEphemeral(observed),
     ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
     ...(observed.takeover && { isSuperseded: true }),
+    ...(isAuthPaused(observed) && { isAuthPaused: true }),
     replacementProblem: whyReplacementMayNotStart(observed, false),
     members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
     quorum: quorumStateOf(observed),

@@ -1,6 +1,8 @@
 /** Determines whether etcd authentication should be enabled, and whether it may be enabled now. */
 import type { ConditionReason } from '../api/condition-reasons.ts';
+import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import type { Condition } from '../api/types/kubernetes.ts';
+import { isSameJson } from '../model/canonical-json.ts';
 import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import { clusterIdOf, formationOf, generationOf } from './members/cluster-formation-state.ts';
 import { findCondition } from './status-conditions.ts';
@@ -11,6 +13,26 @@ const OFF: ConditionReason = 'AuthDisabled';
 export function isAuthDesired({ cluster: { spec }, statefulSet }: ObservedCluster): boolean {
   const goal = (spec.pause === true ? statefulSet?.configurations?.applied.spec : undefined) ?? spec;
   return goal.security?.auth?.enabled === true;
+}
+
+/**
+ * Returns whether the record differs from the spec in how clients get access. It is then unknown which of the two is in
+ * effect, because access follows the spec even if the StatefulSet cannot be written.
+ */
+export function mayHavePendingAccessEdit({ cluster, statefulSet }: ObservedCluster): boolean {
+  const accessOf = ({ security, connectionSecret }: EtcdClusterSpec): unknown => [
+    security?.auth,
+    connectionSecret,
+  ];
+  const applied = statefulSet?.configurations?.applied.spec;
+  return applied === undefined || !isSameJson(accessOf(applied), accessOf(cluster.spec));
+}
+
+/** Returns whether a pause keeps the operator from setting the users and passwords of restored data. */
+export function isAuthPaused(observed: ObservedCluster): boolean {
+  const { pause, security } = observed.cluster.spec;
+  const usesAuth = security?.auth?.enabled === true || isAuthDesired(observed) || mayAuthBeOn(observed);
+  return pause === true && usesAuth && mayHavePendingAccessEdit(observed);
 }
 
 /**

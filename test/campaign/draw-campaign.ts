@@ -13,8 +13,8 @@ import {
   VERSIONS,
 } from './field-generators.ts';
 
-/** Faults of one member, and faults of the platform, which affect every cluster. */
-const MEMBER_FAULTS = ['deletePod', 'killEtcd', 'freeze', 'loseVolume', 'loseQuorum'] as const;
+/** Faults of one cluster, and faults of the platform, which affect every cluster. */
+const MEMBER_FAULTS = ['deletePod', 'killEtcd', 'freeze', 'loseVolume', 'loseQuorum', 'orphanPods'] as const;
 export const PLATFORM_FAULTS = [
   'stopNode',
   'cutNode',

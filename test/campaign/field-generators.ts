@@ -57,7 +57,7 @@ function optional(path: string, value: unknown, more: Fields = {}) {
 }
 
 function drawVersion(random: Prng, { version }: AnyModel): Fields {
-  const next = VERSIONS[VERSIONS.indexOf(version) + 1] ?? version;
+  const next = VERSIONS[VERSIONS.indexOf(version) + (random.chance(0.1) ? 2 : 1)] ?? version;
   // etcd 3.5 does not have this option.
   return { version: next, ...(random.chance(0.5) && { 'etcd.extraArgs': { 'log-format': 'console' } }) };
 }
@@ -167,6 +167,10 @@ export const DEFECTS = {
   storageClass: {
     fields: { ...REPLACE, 'storage.storageClassName': 'missing' },
     cause: /"missing" not found/,
+  },
+  toleration: {
+    fields: { 'podTemplate.tolerations': [{ key: 'campaign', operator: 'Exists', value: 'a' }] },
+    cause: /value must be empty/,
   },
   nodePort: { fields: { clientService: { type: 'NodePort', nodePort: 1 } }, cause: /nodePort/ },
 } as const satisfies Record<string, { readonly fields: Fields; readonly cause: RegExp }>;

@@ -63,6 +63,14 @@ export class Monitor {
       isServing && !isDisturbed && now.credentialsProblem,
     );
 
+    const isUnowned = now.statefulSet === undefined && now.members.length > 0 && pause !== true;
+    this.#limit(
+      now,
+      'converges',
+      STALE_MS_MAX,
+      isUnowned && !isDisturbed && 'no StatefulSet would replace a Pod',
+    );
+
     const isCurrent = now.cluster.status?.observedGeneration === now.cluster.metadata.generation;
     for (const [type, isAboutHealth, contradict] of CONTRADICTIONS) {
       const counts = isCurrent && isTrue(now, type) && !(isAboutHealth && now.platformFault !== undefined);
@@ -144,6 +152,14 @@ export class Monitor {
     }
     for (const each of [version, ...(isUnseen ? this.#requestedMs.keys() : [])]) {
       this.#requestedMs.set(each, Math.max(now.atMs, this.#requestedMs.get(each) ?? 0));
+    }
+
+    const mislabeled = now.members.filter(
+      ({ pod }) => !versionOf(pod).endsWith(pod.metadata.labels['app.kubernetes.io/version']),
+    );
+    const seen = namesOf(mislabeled, 'has the image of another version');
+    if (seen) {
+      throw new Finding('upgradeIsRequested', `${seen}${describeSnapshot(now)}`);
     }
 
     for (const { pod } of now.members.filter(({ serves }) => serves)) {

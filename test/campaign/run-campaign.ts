@@ -148,7 +148,13 @@ export class CampaignRun {
       !claims.some(isDeleting) &&
       !restores.some(isOpen) &&
       (conditionOf(this.#now, 'Progressing')?.reason === 'Settled' || !isEphemeral);
-    if (victims.length === 0 || (deletesPods && (fault !== 'deletePod' || isEphemeral) && !isSpared)) {
+    // Without the StatefulSet, which has the record, the operator has only the spec to create it from.
+    const isIrreplaceable = fault === 'orphanPods' && (this.#isPaused || this.#head.defect !== undefined);
+    if (
+      victims.length === 0 ||
+      isIrreplaceable ||
+      (deletesPods && (fault !== 'deletePod' || isEphemeral) && !isSpared)
+    ) {
       return false;
     }
 
@@ -255,8 +261,10 @@ export class CampaignRun {
   #checkSafetyBackup(): void {
     const { version } = this.#head.spec;
     const isBackedUp =
-      this.#now.backups.some(({ metadata }) => metadata.name.includes(`before-3-${version.split('.')[1]}`)) ||
-      this.#target.eventReasons().includes('WithoutBackup');
+      this.#now.backups.some(
+        ({ metadata, status }) =>
+          metadata.name.includes(`before-3-${version.split('.')[1]}`) && status.phase === 'Completed',
+      ) || this.#target.eventReasons().includes('WithoutBackup');
     if (this.#campaign.hasSchedule && version !== this.#round.version && !isBackedUp) {
       throw new Finding('upgradeIsBackedUp', `the upgrade to ${version} has no safety backup and no Event`);
     }

@@ -18,6 +18,7 @@ export type ApiCall = {
     | 'list'
     | 'watch'
     | 'apply'
+    | 'dryRunApply'
     | 'applyStatus'
     | 'remove'
     | 'removeFinalizer'
@@ -103,6 +104,8 @@ export function watchApi(api: ObjectApi): WatchedApi {
       create: one('create', api.create),
       dryRunCreate: (type, object, signal) =>
         pass(callOf('create', type, object), () => api.dryRunCreate(type, object, signal)),
+      dryRunApply: (type, object, signal) =>
+        pass(callOf('dryRunApply', type, object), () => api.dryRunApply(type, object, signal)),
       update: one('update', api.update),
       removeFinalizer: (type, object, finalizer, signal) =>
         pass({ ...callOf('removeFinalizer', type, object), sent: object }, () =>

@@ -53,9 +53,10 @@ export function createHttpObjectClient(
     place: ResourceLocation,
     signal: AbortSignal,
     fieldManager = options.fieldManager,
+    dryRun?: 'All',
   ): Promise<Outcome<LiveObject<T>>> => {
     // `force` is safe, because the operator applies only fields that it alone should manage.
-    const query = { fieldManager, force: 'true' };
+    const query = { fieldManager, force: 'true', dryRun };
     const call = { method: 'PATCH', contentType: 'application/apply-patch+yaml' } as const;
     return send({ ...call, path: pathOf(type, place, query), body: bodyOf(type, object) }, signal);
   };
@@ -84,6 +85,7 @@ export function createHttpObjectClient(
       return readWatch(transport, { method: 'GET', path, ...bounds }, query.silenceMsMax, signal);
     },
     apply: (type, object, signal, owner) => apply(type, object, nameOf(object), signal, owner),
+    dryRunApply: (type, object, signal) => apply(type, object, nameOf(object), signal, undefined, 'All'),
     applyStatus: (type, object, signal, owner) =>
       apply(type, object, { ...nameOf(object), subresource: 'status' }, signal, owner),
     removeFinalizer: async (type, object, finalizer, signal) =>

@@ -92,6 +92,12 @@ export type ObjectWriter = {
     signal: AbortSignal,
     owner?: string,
   ): Promise<Outcome<LiveObject<T>>>;
+  /** Checks whether `apply` would succeed. Validation and admission run, but nothing is stored. */
+  dryRunApply<T extends KubeObject>(
+    type: ResourceType<T>,
+    object: NoInfer<PartialObject<T>>,
+    signal: AbortSignal,
+  ): Promise<Outcome<unknown>>;
   /** Like `apply`, for the status subresource. Returns `not-found` if the object is gone. */
   applyStatus<T extends KubeObject>(
     type: ResourceType<T>,

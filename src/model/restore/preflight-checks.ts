@@ -68,6 +68,15 @@ export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Ob
   return undefined;
 }
 
+/** The published password would stop working. A recovery does not wait, because its cluster serves no client. */
+export function checkPause(
+  { kind }: RestoreRequest,
+  { name, isAuthPaused }: ClusterFacts,
+): Objection | undefined {
+  const message = `${name} is paused, and its users and passwords may differ from its spec. Set spec.pause to false, so that the operator can set them in the restored data.`;
+  return kind === 'Replace' && isAuthPaused ? { reason: 'ClusterPaused', message } : undefined;
+}
+
 /** The cutover deletes Pods. A cluster that serves must not be stopped unless they can come back. */
 export function checkReplacements({
   quorum,
@@ -78,7 +87,7 @@ export function checkReplacements({
   if (quorum === 'lost' || !deletesPods || replacementProblem === undefined) {
     return undefined;
   }
-  const message = `The members are not stopped yet, because they might not start again: ${replacementProblem}. Wait for the rollout, or correct or revert the last edit of the cluster.`;
+  const message = `The members are not stopped yet, because they might not start again: ${replacementProblem}. Wait for the rollout, or correct or revert the last edit of the cluster. The cluster must not be paused for that.`;
   return { reason: 'AgentsNotReady', message };
 }
 

@@ -8,6 +8,7 @@ export const RESTORE_REASONS = [
   'ClusterMissing',
   'ClusterForming',
   'ClusterHibernated',
+  'ClusterPaused',
   'ClusterMigrating',
   'ClusterSuperseded',
   'BackupMissing',

@@ -32,6 +32,7 @@ import { migrateLegacyRestoreState } from './migrate-legacy-restore-state.ts';
 import { checkLateSurvivors, planFencing } from './plan-member-fencing.ts';
 import {
   checkAgents,
+  checkPause,
   checkQuorumLoss,
   checkReplacements,
   checkSpace,
@@ -154,6 +155,7 @@ function objectionToCutover(
     checkQuorumLoss(request, cluster) ??
     checkLateSurvivors(running) ??
     checkAgents(request, cluster) ??
+    checkPause(request, cluster) ??
     checkReplacements(cluster) ??
     checkSpace(cluster, job.data.bytes, active.delivery?.to)
   );

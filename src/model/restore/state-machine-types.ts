@@ -74,6 +74,8 @@ export type ClusterFacts = {
   readonly belongsToSource?: true;
   /** Set if a restore at another site has taken over. */
   readonly isSuperseded?: true;
+  /** Set if a pause would keep the restored data from getting its users and passwords. */
+  readonly isAuthPaused?: true;
   /** Why a deleted Pod might not come back, as a clause. */
   readonly replacementProblem?: string | undefined;
   /** Pods that are not being deleted. */

@@ -10,8 +10,8 @@ export function restoreInEffect({ record }: ObservedCluster): Transaction | unde
 }
 
 /**
- * Returns whether members are stopped for a restore. While they are, the StatefulSet must not change, and no Pod or
- * volume may be deleted.
+ * Returns whether members are stopped for a restore. While they are, only a correction of the Pod template reaches
+ * them, and no volume may be deleted.
  */
 export function isFrozenForRestore(observed: ObservedCluster): boolean {
   return observed.statefulSet !== undefined && isOutagePlanned(restoreInEffect(observed));

@@ -94,6 +94,7 @@ export type ObservedPod = {
   readonly revision: string | undefined;
   /** The etcd version that the Pod was created for, from its label. */
   readonly version: EtcdVersion | undefined;
+  readonly image?: string | undefined;
   /** The TLS mode that the Pod was created for, from its annotation. */
   readonly tls: TlsMode;
   readonly nodeName: string | undefined;

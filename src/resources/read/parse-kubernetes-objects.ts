@@ -55,6 +55,8 @@ const metadataSchema = v.object({
   annotations: texts,
 });
 
+const containers = maybe(v.array(v.object({ name: text, image: text })));
+
 const statefulSetSchema = schemaFor<StatefulSet>()(
   v.object({
     metadata: metadataSchema,
@@ -63,7 +65,7 @@ const statefulSetSchema = schemaFor<StatefulSet>()(
       template: maybe(
         v.object({
           metadata: maybe(v.object({ labels: texts, annotations: texts })),
-          spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: text, image: text }))) })),
+          spec: maybe(v.object({ containers })),
         }),
       ),
     }),
@@ -131,7 +133,7 @@ const podStatusSchema = v.object({
 const podSchema = schemaFor<Pod>()(
   v.object({
     metadata: metadataSchema,
-    spec: maybe(v.object({ nodeName: text })),
+    spec: maybe(v.object({ nodeName: text, containers })),
     status: maybe(podStatusSchema),
   }),
 );
@@ -153,6 +155,7 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
   const oomKill = [etcd?.state?.terminated, etcd?.lastState?.terminated].find(
     (end) => end?.reason === 'OOMKilled',
   );
+  const image = spec?.containers?.find(({ name }) => name === parts.etcdContainer)?.image;
   const { deletionTimestamp } = metadata;
   const isLost = isNodeLost(status?.conditions ?? []);
   // The API server has validated these fields.
@@ -170,6 +173,7 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     ...(oomKill?.finishedAt && { oomKillTime: oomKill.finishedAt }),
     revision: metadata.labels?.[REVISION_LABEL],
     version: versionIn(metadata.labels),
+    ...(image && { image }),
     tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),
     nodeName: spec?.nodeName,
     ...(isLost && { isNodeLost: true }),

@@ -33,6 +33,14 @@ export function itStoresObjects(
     assert.deepEqual(applied['data'], { theirs: '1', new: '1' });
   });
 
+  it('stores nothing in a dry run of an apply', async (t) => {
+    const { api, namespace } = await open(t);
+    const metadata = { namespace, name: 'a' };
+    await api.apply(CONFIG_MAP, { metadata, data: { key: '1' } }, t.signal);
+    done(await api.dryRunApply(CONFIG_MAP, { metadata, data: { key: '2' } }, t.signal));
+    assert.deepEqual(done(await api.read(CONFIG_MAP, metadata, t.signal))['data'], { key: '1' });
+  });
+
   it('keeps a deleted object until its finalizer is removed, which an apply cannot do for another manager', async (t) => {
     const { api, namespace } = await open(t);
     const place = { namespace, name: 'a' };

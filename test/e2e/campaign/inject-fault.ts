@@ -58,6 +58,10 @@ async function injectMemberFault(
     return sent.some(({ status }) => status === 'fulfilled');
   };
 
+  if (fault === 'orphanPods') {
+    await kubectl.must(['delete', 'statefulsets', '--all', '--cascade=orphan', '--wait=false']);
+    return async () => undefined;
+  }
   if (fault === 'killEtcd') {
     return (await signal('SIGKILL', 'etcd')) ? async () => undefined : undefined;
   }

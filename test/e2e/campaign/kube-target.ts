@@ -173,6 +173,11 @@ export class KubeTarget implements Target {
       return times.findLast((ms) => ms < Date.parse(metadata.creationTimestamp) + 1_000) ?? 0;
     });
     compareMembers(snapshot);
+    await this.#eventually(async () => {
+      if (this.clients.isOpen === (snapshot.cluster.spec.security.auth?.enabled === true)) {
+        throw new Finding('equalsNewCluster', 'authentication in etcd differs from the spec');
+      }
+    });
 
     const { kubectl } = this.#twin;
     const { recovery: _, backupBeforeDelete, ...spec } = snapshot.cluster.spec;
@@ -280,7 +285,7 @@ export class KubeTarget implements Target {
 }
 
 /** Whether etcd accepts plain text, by Pod UID. A Pod keeps its configuration. */
-const plainTextOfPods = new Map<string, boolean>();
+const plainTextOfPods = new Map<string, boolean | undefined>();
 
 /** etcd's own health check is a linearizable read. */
 async function probe(pod: AnyModel): Promise<Member> {
@@ -295,12 +300,13 @@ async function probe(pod: AnyModel): Promise<Member> {
   return { pod, serves: true, acceptsPlainText };
 }
 
-function responds(host: string, port: number, path: string): Promise<boolean> {
+/** Resolves with undefined after a timeout. */
+function responds(host: string, port: number, path: string): Promise<boolean | undefined> {
   return new Promise((resolve) => {
     const signal = AbortSignal.timeout(PROBE_MS_MAX);
     get({ host, port, path, signal }, (response) => resolve(response.resume().statusCode === 200)).on(
       'error',
-      () => resolve(false),
+      () => resolve(signal.aborted ? undefined : false),
     );
   });
 }

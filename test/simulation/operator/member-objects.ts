@@ -157,7 +157,7 @@ function createPodObject(stage: Stage, name: string, uid: string): void {
   if (set === undefined) {
     return;
   }
-  if (set.spec.template.spec.priorityClassName === MISSING) {
+  if (set.spec.template.spec?.priorityClassName === MISSING) {
     warnAbout(stage, set, 'FailedCreate', 'no PriorityClass with name missing was found');
     return;
   }

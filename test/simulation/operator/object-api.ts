@@ -4,7 +4,7 @@ import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
 import type { ObjectScope, WatchEvent } from '../../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import type { ObjectApi } from '../../support/watched-object-api.ts';
-import type { Change, Json, ObjectStore } from './object-store.ts';
+import { type Change, type Json, type ObjectStore, rejectionOf } from './object-store.ts';
 
 /** The latency and faults of calls and watch events. */
 export type Connection = {
@@ -32,6 +32,8 @@ export function objectApiOf(store: ObjectStore, { call, delivery }: Connection):
     update: (type, object) => call(true, () => store.update(typed(type, object))),
     apply: (type, object, _signal, owner = MANAGER) =>
       call(true, () => store.apply(typed(type, object), owner)),
+    dryRunApply: (_type, object) =>
+      call(false, () => rejectionOf(object) ?? { kind: 'done', value: undefined }),
     applyStatus: (type, object, _signal, owner = MANAGER) =>
       call(true, () => store.applyStatus(typed(type, object), owner)),
     removeFinalizer: ({ kind }, object, finalizer) =>

@@ -154,8 +154,9 @@ export class ObjectStore {
     ) {
       return invalid('no finalizer can be added to an object that is being deleted');
     }
-    if (object.spec?.ports?.some(({ nodePort }: Json) => nodePort < NODE_PORT_MIN)) {
-      return invalid('spec.ports[0].nodePort: provided port is not in the valid range');
+    const rejection = rejectionOf(object);
+    if (rejection !== undefined) {
+      return rejection;
     }
     metadata.resourceVersion = before?.metadata.resourceVersion;
     if (isDeepStrictEqual(before, object)) {
@@ -209,4 +210,16 @@ function merge(live: Json, previous: Json, next: Json, field = ''): Json {
 
 function isMap(value: Json): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** The only values that this server validates are those that a campaign gets wrong on purpose. */
+export function rejectionOf({ spec }: Json): Outcome<Json> | undefined {
+  if (spec?.ports?.some(({ nodePort }: Json) => nodePort < NODE_PORT_MIN)) {
+    return invalid('spec.ports[0].nodePort: provided port is not in the valid range');
+  }
+  return spec?.template?.spec?.tolerations?.some(
+    ({ operator, value }: Json) => operator === 'Exists' && value,
+  )
+    ? invalid("tolerations[0].operator: value must be empty when `operator` is 'Exists'")
+    : undefined;
 }

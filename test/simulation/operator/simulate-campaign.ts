@@ -155,6 +155,9 @@ function inject(stage: Stage, platform: Platform, fault: Fault, victims: readonl
         store.remove('Pod', name);
       }
       return async () => undefined;
+    case 'orphanPods':
+      store.remove('StatefulSet', CLUSTER, { propagation: 'Orphan' });
+      return async () => undefined;
     case 'killEtcd':
       killEtcd(world, pod, 'SIGKILL');
       return async () => undefined;

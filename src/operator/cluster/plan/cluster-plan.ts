@@ -16,6 +16,7 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { EtcdClusterSpec } from '../../../api/types/etcd-cluster.ts';
 import { CLUSTER_RULES } from '../../../api/validation/cluster-rules.ts';
 import { findViolatedRule } from '../../../api/validation/rule-definition.ts';
+import { mayHavePendingAccessEdit } from '../../../cluster/desired-auth-state.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
@@ -63,10 +64,12 @@ export type ClusterPlan = {
   readonly configuration: Configuration;
   /** The last configuration with which all members served. */
   readonly served: Configuration | undefined;
-  /** Whether the spec requests other Pods than `configuration` has, apart from a version that cannot be reached. */
+  /** Whether the spec requests other Pods than the template has, apart from a version that cannot be reached. */
   readonly isHeldBack: boolean;
   /** Whether the StatefulSet must stay exactly as it is, even if the operator or a CA has changed. */
   readonly keepsStatefulSet: boolean;
+  /** Whether users, passwords and the keys of the connection Secrets must stay as they are, because their goal is unknown. */
+  readonly keepsAccess: boolean;
   /** The size to reach now. It is larger than the spec's size while a scale-down waits for other changes. */
   readonly targetSize: number;
   readonly size: SizePlan;
@@ -109,6 +112,7 @@ export function planCluster(observed: ObservedCluster, obstacles: Obstacles = {}
     return {
       ...planWithoutChange(planning, planning.applied.spec, holdRollout(planRollout(observed), why)),
       blocked,
+      keepsAccess: blocked !== undefined && mayHavePendingAccessEdit(observed),
     };
   }
   return isFrozenForRestore(observed) ? planDuringRestore(planning) : planChanges(planning);
@@ -127,7 +131,7 @@ function startPlanning(observed: ObservedCluster, obstacles: Obstacles): Plannin
     applied: appliedConfigurationOf(observed, version.version),
     served: observed.pods.length > 0 && isSettled(observed) ? recorded?.applied : recorded?.served,
     desired: {
-      spec: withVersion(cluster.spec, reachable, statefulSet?.templateImage),
+      spec: withVersion(observed, reachable),
       tls: tlsGoalOf(cluster.spec.security),
     },
   };
@@ -147,6 +151,7 @@ function planWithoutChange(
     served,
     isHeldBack: !haveSamePods(configuration, desired),
     keepsStatefulSet: true,
+    keepsAccess: false,
     targetSize: desiredSizeOf(observed),
     size: { replicas },
     version,
@@ -162,11 +167,8 @@ function planWithoutChange(
  */
 function planDuringRestore(planning: Planning): ClusterPlan {
   const { observed, obstacles, applied, served, version } = planning;
-  const { cluster, statefulSet, pods } = observed;
-  const spec = withStorageOf(
-    withVersion(cluster.spec, version.version, statefulSet?.templateImage),
-    applied.spec,
-  );
+  const { statefulSet, pods } = observed;
+  const spec = withStorageOf(withVersion(observed, version.version), applied.spec);
 
   const next = { spec, tls: applied.tls };
   const isStuck = [statefulSet, ...pods].some((each) => each?.problem !== undefined);
@@ -201,27 +203,35 @@ function planChanges(planning: Planning): ClusterPlan {
     ? { replicas: targetSize }
     : planReplicaCount(goal, version.version);
   const spec = {
-    ...withVersion(goal.cluster.spec, version.version, statefulSet?.templateImage),
+    ...withVersion(goal, version.version),
     size: size.replicas,
   };
   const configuration = { spec: obstacles.template ? withPodsOf(spec, applied.spec) : spec, tls: tls.mode };
 
   const rollout = planNextPod(planning, configuration, version);
+  const isApplied = haveSamePods(configuration, applied);
   const isBusy =
-    isRollingOut(rollout) || size.replicas !== targetSize || statefulSet?.replicas !== targetSize;
+    isRollingOut(rollout) ||
+    version.blocked?.reason === 'BackingUp' ||
+    [size.replicas, statefulSet?.replicas].some((replicas) => replicas !== targetSize);
+  const isRebuildable = isApplied && (obstacles.template ?? obstacles.tls) === undefined;
   return {
     blocked: undefined,
     configuration,
     served,
-    isHeldBack: !haveSamePods(configuration, { ...desired, spec: withStorage(desired.spec) }),
+    isHeldBack: !isApplied || !haveSamePods(configuration, { ...desired, spec: withStorage(desired.spec) }),
     // Without a record, the applied template cannot be built again.
-    keepsStatefulSet: obstacles.template !== undefined && statefulSet?.configurations === undefined,
+    keepsStatefulSet:
+      obstacles.template !== undefined &&
+      statefulSet !== undefined &&
+      statefulSet.configurations === undefined,
+    keepsAccess: false,
     targetSize,
     size,
     version,
     tls,
     rollout,
-    volumes: orderVolumes(replacement, targetSize === 0 ? undefined : unfit, isBusy),
+    volumes: orderVolumes(replacement, targetSize === 0 ? undefined : unfit, { isBusy, isRebuildable }),
   };
 }
 
@@ -280,18 +290,22 @@ function planNextPod(
     : rollout;
 }
 
-/** A replacement waits for scaling and for the template, unless it gives a member without a usable volume a new one. */
+/**
+ * A replacement waits for scaling and for the template, unless it gives a member without a usable volume a new one. The
+ * StatefulSet is deleted with its record, so that always waits until the spec alone is enough to create it again.
+ */
 function orderVolumes(
   next: VolumeReplacement,
   unfit: string | undefined,
-  isBusy: boolean,
+  { isBusy, isRebuildable }: { readonly isBusy: boolean; readonly isRebuildable: boolean },
 ): VolumeReplacement {
   const isRepair = 'isRepair' in next ? next.isRepair : next.kind === 'create' || next.kind === 'release';
   if (unfit !== undefined && (!isRepair || next.kind === 'template')) {
     return { kind: 'unsafe', message: unfit };
   }
   const message = 'Not all volumes match spec.storage yet; waiting for the size and the Pod template.';
-  return isBusy && !isRepair && (next.kind === 'template' || next.kind === 'check')
+  const mustWait = (isBusy && !isRepair) || !isRebuildable;
+  return mustWait && (next.kind === 'template' || next.kind === 'check')
     ? { kind: 'waiting', message }
     : next;
 }

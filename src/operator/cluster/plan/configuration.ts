@@ -26,11 +26,11 @@ export function withSpec<T extends ObservedCluster>(observed: T, spec: EtcdClust
  * Pods show, so an edit that an earlier release has not finished is continued.
  */
 export function appliedConfigurationOf(observed: ObservedCluster, version: EtcdVersion): Configuration {
-  const { statefulSet, claimTemplate, pods, cluster } = observed;
+  const { statefulSet, claimTemplate, pods } = observed;
   if (statefulSet?.configurations !== undefined) {
     return statefulSet.configurations.applied;
   }
-  const spec = withVersion(cluster.spec, version, statefulSet?.templateImage);
+  const spec = withVersion(observed, version);
   const size = claimTemplate?.requestedBytes ?? 0;
   return {
     spec: size > volumeBytesOf(spec) ? { ...spec, storage: { ...spec.storage, size } } : spec,
@@ -47,26 +47,32 @@ export function volumeBytesOf({ storage }: EtcdClusterSpec): number {
  * version, its image and the options that only that version has are held back too.
  */
 export function withVersion(
-  { pause: _pause, recovery: _recovery, ...spec }: EtcdClusterSpec,
+  { cluster, statefulSet, pods }: ObservedCluster,
   version: EtcdVersion,
-  runningImage: string | undefined,
 ): EtcdClusterSpec {
+  const { pause: _pause, recovery: _recovery, ...spec } = cluster.spec;
   const text = formatEtcdVersion(version);
   const desired = parseEtcdVersion(spec.version ?? DEFAULT_ETCD_VERSION);
   if (desired === undefined || formatEtcdVersion(desired) === text) {
     return { ...spec, version: text };
   }
 
-  const { image, etcd } = spec;
+  const { image, etcd, ...rest } = spec;
+  const runningImage = [
+    { version: statefulSet?.templateVersion, image: statefulSet?.templateImage },
+    ...pods,
+  ].find((each) => each.version !== undefined && formatEtcdVersion(each.version) === text)?.image;
   const accepts = (each: EtcdVersion, [name, value]: readonly [string, string]): boolean =>
     !('invalid' in parseEtcdOptions({ extraArgs: { [name]: value } }, each));
   const args = Object.entries(etcd?.extraArgs ?? {});
   const usable = args.filter((arg) => accepts(version, arg) || !accepts(desired, arg));
   return {
-    ...spec,
+    ...rest,
     version: text,
     ...(image !== undefined && runningImage !== undefined && { image: runningImage }),
-    ...(usable.length < args.length && { etcd: { ...etcd, extraArgs: Object.fromEntries(usable) } }),
+    ...(etcd && {
+      etcd: usable.length < args.length ? { ...etcd, extraArgs: Object.fromEntries(usable) } : etcd,
+    }),
   };
 }
 

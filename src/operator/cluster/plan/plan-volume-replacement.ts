@@ -65,7 +65,8 @@ export function whyDataDoesNotFit(observed: ObservedCluster): string | undefined
   if (
     !(replacesVolumes(spec) || (observed.claimTemplate?.requestedBytes ?? 0) > bytes) ||
     !observed.claims.some(
-      ({ requestedBytes = 0, ordinal }) => requestedBytes > bytes && ordinal < desiredSizeOf(observed),
+      ({ requestedBytes = 0, ordinal }) =>
+        requestedBytes > bytes && ordinal < Math.max(1, desiredSizeOf(observed)),
     )
   ) {
     return undefined;

@@ -1,4 +1,5 @@
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
+import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
 import type { AppliedObject } from '../../../resources/applied-object-types.ts';
 import { supportingObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
 import { appliedKindOf, CRON_JOB } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -10,6 +11,7 @@ import { statefulSet } from '../../../resources/stateful-set.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import { isNameTaken } from '../../objects/applied-objects.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
+import { haveSamePods } from '../plan/configuration.ts';
 import { volumesToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
 import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
 import {
@@ -68,21 +70,45 @@ async function applyAll(
 
 /** Applies the StatefulSet with the record of its configuration, unless the cluster waits for its turn in an operator upgrade. */
 export const applyStatefulSet: ReconcileStep = async (context, signal) => {
-  const { observed, plan, resolved, upgrade } = context;
-  if (upgrade === undefined || 'queued' in upgrade) {
+  const { upgrade } = context;
+  return upgrade === undefined || 'queued' in upgrade
+    ? CONTINUE
+    : applyOne(context, statefulSetOf(context, upgrade.appliedBy), signal);
+};
+
+/** Fails if Kubernetes would reject the new Pod template. The objects that go with that template must then stay too. */
+export async function checkTemplate(
+  context: Pick<ReconcileContext, 'observed' | 'plan' | 'resolved' | 'writer'>,
+  signal: AbortSignal,
+): Promise<ReconcileStepResult> {
+  const { observed, plan, writer } = context;
+  const { configurations, appliedBy } = observed.statefulSet ?? {};
+  if (
+    appliedBy === undefined ||
+    configurations === undefined ||
+    haveSamePods(plan.configuration, configurations.applied)
+  ) {
     return CONTINUE;
   }
+  const set = statefulSetOf(context, appliedBy);
+  const outcome = await writer.dryRunApply(appliedKindOf(set), set, signal);
+  return outcome.kind === 'refused' ? failed(titleOf(set), outcome) : CONTINUE;
+}
+
+function statefulSetOf(
+  { observed, plan, resolved }: Pick<ReconcileContext, 'observed' | 'plan' | 'resolved'>,
+  appliedBy: AppliedBy,
+): AppliedObject {
   const { replicas } = plan.size;
-  const set = statefulSet(resolved, {
+  return statefulSet(resolved, {
     replicas,
     claimTemplates: observed.claimTemplates,
     volumesToDelete: volumesToDelete(observed, replicas),
     triedAt: triedAtOf(observed),
-    appliedBy: upgrade.appliedBy,
+    appliedBy,
     configurations: { applied: plan.configuration, served: plan.served },
   });
-  return applyOne(context, set, signal);
-};
+}
 
 /** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */
 export const applyDefragSchedule: ReconcileStep = async (context, signal) => {

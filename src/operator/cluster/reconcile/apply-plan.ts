@@ -1,8 +1,11 @@
 /** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and the connection Secrets. */
 
+import type { ConditionReason } from '../../../api/condition-reasons.ts';
+import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { memberLabelsOf } from '../../../resources/pod-template.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
+import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { type ClusterPlan, type Obstacles, planCluster } from '../plan/cluster-plan.ts';
 import { withSpec } from '../plan/configuration.ts';
@@ -13,6 +16,7 @@ import {
   applyDefragSchedule,
   applyMemberObjects,
   applyStatefulSet,
+  checkTemplate,
   removeSurplus,
 } from './apply-objects.ts';
 import { checkNewVolume } from './check-new-volume.ts';
@@ -74,8 +78,6 @@ const FOUNDATION: Steps = [
   ['restore', awaitRestore],
 ];
 
-const STATEFUL_SET_STEP = 'stateful-set';
-
 /**
  * Each list is a chain in which a step needs the steps before it. The chains are independent, so a step that waits or
  * fails stops only its own chain. The planner decides the order of the changes; the first chain that has stopped only
@@ -89,7 +91,7 @@ const CHAINS: readonly Steps[] = [
     ['claim-template', replaceClaimTemplate],
     ['claims', createMemberPvcs],
     ['objects', applyMemberObjects],
-    [STATEFUL_SET_STEP, applyStatefulSet],
+    ['stateful-set', applyStatefulSet],
     ['surplus', removeSurplus],
     ['roll-out', rollOut], // prose-check: allow
     ['restore', freezeForRestore],
@@ -148,49 +150,48 @@ async function applyChanges(
   tls: ClusterTlsOutcome,
   signal: AbortSignal,
 ): Promise<Changes> {
+  const context = { ...deps, observed };
   const unavailable = tls.available === undefined ? tls.result?.problem : undefined;
+  const replan = (obstacles: Obstacles): ClusterPlan =>
+    Object.values(obstacles).some(Boolean) ? planCluster(observed, obstacles) : draft;
+
+  const candidate = replan({ tls: unavailable });
+  const resolved = resolvePlan(deps, observed, candidate, tls);
+  const ofKey = await checkSigningKey(context, signal);
+  const ofTemplate =
+    ofKey.kind === 'continue' && resolved !== undefined && !('reason' in resolved)
+      ? await checkTemplate({ ...context, plan: candidate, resolved }, signal)
+      : ofKey;
   const checks = [
     { step: 'certificates', end: unavailable === undefined ? CONTINUE : blockedBy(unavailable) },
-    { step: 'signing-key', end: await checkSigningKey({ ...deps, observed }, signal) },
+    { step: 'template', end: ofTemplate },
   ];
-  const [ofTls, template] = checks.map(({ end }) => obstacleOf(end));
-  if (observed.statefulSet === undefined && (ofTls ?? template) !== undefined) {
+  const template = obstacleOf(ofTemplate);
+  if (observed.statefulSet === undefined && observed.pods.length === 0 && (unavailable ?? template)) {
     // The Pods of a new cluster could not start, so nothing is created.
     return { plan: draft, results: checks };
   }
 
-  const version = template ? undefined : await backUpBeforeUpgrade({ ...deps, observed }, draft, signal);
-  const apply = async (obstacles: Obstacles): Promise<Changes> => {
-    const plan = Object.values(obstacles).some(Boolean) ? planCluster(observed, obstacles) : draft;
-    const { results, upgrade } = await runChains(deps, observed, plan, tls, signal);
-    return { plan, obstacles, upgrade, results: [...checks, ...results] };
-  };
-  const changes = await apply({ tls: ofTls, template, version });
-
-  // If Kubernetes rejects the new template, the rest of the StatefulSet is applied with the previous template.
-  const end = changes.results.find(({ step }) => step === STATEFUL_SET_STEP)?.end;
-  const rejection = end?.kind === 'failed' ? end.problem : undefined;
-  return rejection === undefined ||
-    template !== undefined ||
-    observed.statefulSet?.configurations === undefined
-    ? changes
-    : { ...(await apply({ tls: ofTls, template: rejection })), results: changes.results };
+  const version = template ? undefined : await backUpBeforeUpgrade(context, draft, signal);
+  const obstacles = { tls: unavailable, template, version };
+  const plan = replan(obstacles);
+  const objects = plan === candidate ? resolved : resolvePlan(deps, observed, plan, tls);
+  const { results, upgrade } = await runChains(deps, observed, plan, objects, signal);
+  return { plan, obstacles, upgrade, results: [...checks, ...results] };
 }
 
-async function runChains(
-  deps: ApplyClusterPlanDeps,
+/** Undefined if the members need certificates that are not available. */
+type Resolution = ResolvedSpec | Problem<ConditionReason> | undefined;
+
+function resolvePlan(
+  { settings }: ApplyClusterPlanDeps,
   observed: ClusterObservation,
   plan: ClusterPlan,
   tls: ClusterTlsOutcome,
-  signal: AbortSignal,
-): Promise<Pick<Changes, 'results' | 'upgrade'>> {
+): Resolution {
   const { name, namespace, uid } = observed;
   const { spec } = plan.configuration;
   const encryption = resolveTls(plan.configuration.tls, tls);
-  if (encryption === undefined) {
-    return { results: [] };
-  }
-
   const labels = memberLabelsOf({ name, version: plan.version.version, isManaged: true }, spec);
   const source = {
     name,
@@ -202,9 +203,18 @@ async function runChains(
     isMigrating: isMigrating(observed),
     migrationOwnerUid: migrationOwnerUidOf(observed),
   };
-  const resolved = resolveSpec(source, deps.settings, encryption);
-  if ('reason' in resolved) {
-    return { results: [{ step: 'resolve-spec', end: blockedBy(resolved) }] };
+  return encryption && resolveSpec(source, settings, encryption);
+}
+
+async function runChains(
+  deps: ApplyClusterPlanDeps,
+  observed: ClusterObservation,
+  plan: ClusterPlan,
+  resolved: Resolution,
+  signal: AbortSignal,
+): Promise<Pick<Changes, 'results' | 'upgrade'>> {
+  if (resolved === undefined || 'reason' in resolved) {
+    return { results: resolved ? [{ step: 'resolve-spec', end: blockedBy(resolved) }] : [] };
   }
 
   const upgrade = plan.keepsStatefulSet ? undefined : deps.upgrades.decide(observed, plan, resolved);

@@ -46,7 +46,7 @@ export type ClusterAuthOutcome = {
 export async function reconcileClusterAuth(
   deps: ReconcileAuthDeps,
   observed: ClusterObservation,
-  { version: { version }, blocked }: Pick<ClusterPlan, 'version' | 'blocked'>,
+  { version: { version }, blocked, keepsAccess }: Pick<ClusterPlan, 'version' | 'blocked' | 'keepsAccess'>,
   signal: AbortSignal,
 ): Promise<ClusterAuthOutcome> {
   if (!isAuthDesired(observed) && !mayAuthBeOn(observed)) {
@@ -55,12 +55,7 @@ export async function reconcileClusterAuth(
   const clusterId = clusterIdOf(observed);
   const members = membersToQuery(deps, observed);
   // The users and roles belong to the source of a migration until its last member is removed.
-  if (
-    clusterId === undefined ||
-    members.length === 0 ||
-    isMigrating(observed) ||
-    isGoalUnknown(observed, { blocked })
-  ) {
+  if (clusterId === undefined || members.length === 0 || isMigrating(observed) || keepsAccess) {
     return { result: undefined, changes: [] };
   }
   if (isAuthDesired(observed) && !isAuthAnnounced(observed)) {
@@ -88,11 +83,6 @@ export async function reconcileClusterAuth(
   const { outcome, changes, againAtMs } = await deps.state.auth.reconcile(request, signal);
   deps.requeueAt(againAtMs);
   return { result: resultOf(deps, observed, outcome), changes };
-}
-
-/** Returns whether the spec may have edits that must not be applied, and no record shows what was applied before. */
-function isGoalUnknown({ statefulSet }: ObservedCluster, { blocked }: Pick<ClusterPlan, 'blocked'>): boolean {
-  return blocked !== undefined && statefulSet?.configurations === undefined;
 }
 
 /** Returns whether all agents use their certificates. After authentication is enabled, they have no other access. */
@@ -156,7 +146,7 @@ export async function reconcileConnections(
     certificates: { clusterDomain, secretsAccess },
   }: ReconcileConnectionsDeps,
   observed: ClusterObservation,
-  plan: Pick<ClusterPlan, 'blocked' | 'size' | 'tls' | 'version'>,
+  plan: Pick<ClusterPlan, 'keepsAccess' | 'size' | 'tls' | 'version'>,
   { tls, auth }: EarlierOutcomes,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
@@ -182,7 +172,7 @@ export async function reconcileConnections(
     size: Math.max(1, plan.size.replicas),
     requiresTls: requiresTls(plan.tls.goal, [statefulSet, ...observed.pods]),
     spec: { ...(security && { security }), ...(connectionSecret && { connectionSecret }) },
-    isRenewOnly: isGoalUnknown(observed, plan),
+    isRenewOnly: plan.keepsAccess,
     metadataOf: (name) =>
       objectMetadata({ ...owner, migrationOwnerUid: migrationOwnerUidOf(observed) }, name),
   };

@@ -4,6 +4,7 @@
  */
 
 import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
+import { POD } from '../../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
@@ -153,6 +154,13 @@ const removeSet: Step = async (context, signal) => {
   );
 };
 
+/** Pods outlive a StatefulSet that was deleted without them, as in a replacement of volumes. */
+const removeOrphanedPods: Step = (context, signal) => {
+  const { pods, statefulSet } = context.observed;
+  const orphans = statefulSet === undefined ? pods.filter(({ deleting }) => !deleting) : [];
+  return runForEach(orphans, ({ name, uid }) => deleteObject(context, POD, { name, uid }, signal));
+};
+
 const awaitPods: Step = async ({ observed }) => {
   const { pods, statefulSet } = observed;
   return pods.length === 0 && statefulSet === undefined
@@ -200,6 +208,7 @@ const TEARDOWN_STEPS: readonly NamedStep[] = [
   ['last-backup', awaitFinalBackup],
   ['migration', leaveSourceBeforeDeletion],
   ['statefulset', removeSet],
+  ['orphaned-pods', removeOrphanedPods],
   ['pods', awaitPods],
   ['volumes', deleteBackedUpVolumes],
   ['formation-record', removeRecord],

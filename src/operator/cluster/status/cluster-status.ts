@@ -168,13 +168,13 @@ export function clusterPhase(
   if (isScaling(observed)) {
     return 'Scaling';
   }
-  // `unseen`: Kubernetes has not processed the last change to the StatefulSet yet, and the size matches the spec.
-  return plan.rollout.kind === 'unseen' || isPreparing(observed, plan) ? 'Upgrading' : 'Recovering';
+  return isPreparing(observed, plan) ? 'Upgrading' : 'Recovering';
 }
 
 /** Returns whether Pods or volumes are about to be replaced while no member needs to recover. */
-function isPreparing(observed: ObservedCluster, { volumes, isHeldBack }: ClusterPlan): boolean {
-  return isSettled(observed) && (volumes.kind !== 'none' || isHeldBack);
+function isPreparing(observed: ObservedCluster, { rollout, volumes, isHeldBack }: ClusterPlan): boolean {
+  // `unseen`: Kubernetes has not processed the last change to the StatefulSet yet.
+  return rollout.kind === 'unseen' || (isSettled(observed) && (volumes.kind !== 'none' || isHeldBack));
 }
 
 /** Returns whether all members serve, and only edits that a pause holds back are left. */

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterStateForRestore } from '../../../../src/cluster/cluster-state-for-restore.ts';
-import { checkReplacements } from '../../../../src/model/restore/preflight-checks.ts';
-import { planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
+import { checkPause, checkReplacements } from '../../../../src/model/restore/preflight-checks.ts';
+import { type Obstacles, planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
+import { withSpec } from '../../../../src/operator/cluster/plan/configuration.ts';
+import { volumeCheckSubjectOf } from '../../../../src/operator/cluster/plan/plan-volume-replacement.ts';
+import type { ObservedCluster } from '../../../../src/resources/read/observed-cluster.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { version } from '../../../support/observed-objects-fixture.ts';
 
@@ -138,6 +141,15 @@ describe('a pause', () => {
     );
     assert.equal(edited.status.phase, 'Running');
   });
+
+  it('leaves users and passwords alone, and holds a restore, if the record may lag behind them', () => {
+    const paused = anObservedCluster().served().withSpec({ pause: true });
+    const edited = paused.withSpec({ security: { tls: {}, auth: { enabled: true } } });
+    const objectionIn = ({ observed }: AnObservedCluster) =>
+      checkPause({ kind: 'Replace' } as never, clusterStateForRestore(observed))?.reason;
+    assert.deepEqual([paused.plan.keepsAccess, objectionIn(paused)], [false, undefined]);
+    assert.deepEqual([edited.plan.keepsAccess, objectionIn(edited)], [true, 'ClusterPaused']);
+  });
 });
 
 describe('volumes', () => {
@@ -151,6 +163,14 @@ describe('volumes', () => {
       [undefined, HUGE, 3],
     );
     assert.equal(volumes.kind, 'unsafe');
+  });
+
+  it('do not shrink in a hibernated cluster, whose data has an unknown size', () => {
+    const { configuration } = anObservedCluster(1)
+      .served()
+      .withSpec({ storage, size: 0 })
+      .stuck(0, 'Unschedulable').plan;
+    assert.equal(configuration.spec.storage, undefined);
   });
 
   it('are replaced before the scale-down that would make that impossible', () => {
@@ -182,5 +202,50 @@ describe('a template that cannot be used', () => {
       template: { reason: 'ObjectRefused', message: 'No.' },
     }).configuration;
     assert.deepEqual(spec, { size: 5, version: '3.6.16', clientService: {} });
+  });
+});
+
+describe('the StatefulSet', () => {
+  const storage = { updateStrategy: 'Replace', storageClassName: 'fast' } as const;
+  const checked = (cluster: AnObservedCluster): ObservedCluster => {
+    const { observed } = cluster;
+    const volumeCheck = {
+      subject: volumeCheckSubjectOf(observed),
+      hasPassed: true,
+      storageClassName: 'fast',
+    };
+    return { ...observed, volumeCheck } as ObservedCluster;
+  };
+  const base = anObservedCluster().served();
+  const { observed } = base.withSpec({ storage });
+  const claimTemplate = { storageClassName: 'slow', requestedBytes: 1, createdAtMs: 0 };
+  const volumesOf = (cluster: AnObservedCluster, obstacles?: Obstacles): string =>
+    planCluster({ ...checked(cluster), claimTemplate }, obstacles).volumes.kind;
+
+  it('is deleted for new volumes only if it can be created again from the spec', () => {
+    const obstacle = { reason: 'ObjectRefused', message: 'No.' } as const;
+    const edited = base.withSpec({ storage });
+    assert.equal(volumesOf(edited), 'template');
+    assert.equal(volumesOf(edited.withSpec({ resources: HUGE })), 'waiting');
+    assert.equal(volumesOf(edited.withSpec({ resources: HUGE }), { template: obstacle }), 'waiting');
+    assert.equal(volumesOf(edited.withSpec({ security: { tls: {} } }), { tls: obstacle }), 'waiting');
+  });
+
+  it('is created again with the image of its Pods, not with that of a version that is held back', () => {
+    const spec = { ...observed.cluster.spec, version: '3.7.3', image: 'mirror/etcd:3.7.3' };
+    const imageWith = (image: string | undefined) =>
+      planCluster({
+        ...withSpec(observed, spec),
+        statefulSet: undefined,
+        pods: observed.pods.map((pod) => ({ ...pod, image })),
+      }).configuration.spec.image;
+    assert.deepEqual(
+      [imageWith('mirror/etcd:3.6.16'), imageWith(undefined)],
+      ['mirror/etcd:3.6.16', undefined],
+    );
+  });
+
+  it('must have the planned template before the cluster is ready', () => {
+    assert.equal(base.withSpec({ resources: HUGE }).condition('Ready'), 'False RollingOut');
   });
 });
