@@ -25,6 +25,8 @@ export type Excuses = {
 
 /** No check can see a member fail at the instant before another one is taken down. */
 const RACE_MS = 3_000;
+/** The Pods of a hibernation can be deleted this long after it was reverted. */
+const STOPPING_MS_MAX = 15_000;
 /** A restart of all members, with DNS caches and a crash backoff, takes less time. */
 const OUTAGE_MS_MAX = 150_000;
 /** The status may lag by the time to notice a lost node, or to elect a new operator. */
@@ -39,6 +41,7 @@ export class Monitor {
   readonly #sinceMs = new Map<string, number>();
   /** When each version was last in the spec, or could not have been seen to leave it. */
   readonly #requestedMs = new Map<string, number>();
+  #hibernatedMs = Number.NEGATIVE_INFINITY;
   #previous: Snapshot | undefined;
 
   constructor(excuses: Excuses) {
@@ -47,6 +50,7 @@ export class Monitor {
 
   /** @throws Finding */
   check(now: Snapshot): void {
+    this.#hibernatedMs = now.cluster.spec.size === 0 ? now.atMs : this.#hibernatedMs;
     this.#checkDeletions(now);
     this.#checkVersions(now);
 
@@ -121,7 +125,9 @@ export class Monitor {
     const down = voters
       .filter((name) => this.#lastedMs(`down ${name}`, !isUp(name), before.atMs) >= RACE_MS)
       .filter((name) => !isUp(name, now));
-    const isRequested = [before, now].some(({ restores }) => restores.some(isOpen));
+    const isRequested =
+      [before, now].some(({ restores }) => restores.some(isOpen)) ||
+      now.atMs - this.#hibernatedMs < STOPPING_MS_MAX;
     if (voters.length < 3 || voters.length - down.length - 1 > voters.length / 2 || isRequested) {
       return;
     }
@@ -164,7 +170,7 @@ export class Monitor {
 
     for (const { pod } of now.members.filter(({ serves }) => serves)) {
       const requestedMs = this.#requestedMs.get(versionOf(pod)) ?? 0;
-      if (Date.parse(pod.metadata.creationTimestamp) > requestedMs) {
+      if (versionOf(pod) > version && Date.parse(pod.metadata.creationTimestamp) > requestedMs) {
         const seen = `${pod.metadata.name} was created with ${versionOf(pod)} after the revert to ${version}`;
         throw new Finding('upgradeIsRequested', `${seen}${describeSnapshot(now)}`);
       }

@@ -183,7 +183,7 @@ function createPodObject(stage: Stage, name: string, uid: string): void {
     {
       kind: 'Pod',
       metadata: { ...metadata, labels: { ...labels, 'controller-revision-hash': revisionOf(set) } },
-      spec: set.spec.template.spec,
+      spec: set.spec.template.spec ?? {},
     },
     uid,
   );
@@ -212,11 +212,11 @@ export function bindClaim(stage: Stage, name: string): boolean {
 
 /** Returns the status of a Pod that cannot start, or undefined if it can. */
 export function stuckStatusOf(stage: Stage, { metadata, spec }: Json): Json {
-  const { image, resources } = spec.containers.find(({ name }: Json) => name === 'etcd');
+  const { image = '', resources } = spec.containers?.find(({ name }: Json) => name === 'etcd') ?? {};
   const hasClaim = stage.store.get('PersistentVolumeClaim', `data-${metadata.name}`) !== undefined;
   const message =
     (hasClaim && !bindClaim(stage, `data-${metadata.name}`) && 'pod has unbound PersistentVolumeClaims') ||
-    (Number(resources.requests.cpu) > 100 && 'Insufficient cpu') ||
+    (Number(resources?.requests.cpu) > 100 && 'Insufficient cpu') ||
     (spec.nodeSelector?.pool === MISSING && "no node matches the Pod's node affinity/selector");
   if (message) {
     return { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }] };

@@ -46,34 +46,41 @@ export function volumeBytesOf({ storage }: EtcdClusterSpec): number {
  * Returns the spec for running `version`, without the requests that are not configuration. If the spec has another
  * version, its image and the options that only that version has are held back too.
  */
-export function withVersion(
-  { cluster, statefulSet, pods }: ObservedCluster,
-  version: EtcdVersion,
-): EtcdClusterSpec {
-  const { pause: _pause, recovery: _recovery, ...spec } = cluster.spec;
+export function withVersion(observed: ObservedCluster, version: EtcdVersion): EtcdClusterSpec {
+  const { pause: _pause, recovery: _recovery, ...spec } = observed.cluster.spec;
   const text = formatEtcdVersion(version);
   const desired = parseEtcdVersion(spec.version ?? DEFAULT_ETCD_VERSION);
   if (desired === undefined || formatEtcdVersion(desired) === text) {
     return { ...spec, version: text };
   }
 
-  const { image, etcd, ...rest } = spec;
-  const runningImage = [
-    { version: statefulSet?.templateVersion, image: statefulSet?.templateImage },
-    ...pods,
-  ].find((each) => each.version !== undefined && formatEtcdVersion(each.version) === text)?.image;
+  const { image, etcd } = spec;
   const accepts = (each: EtcdVersion, [name, value]: readonly [string, string]): boolean =>
     !('invalid' in parseEtcdOptions({ extraArgs: { [name]: value } }, each));
   const args = Object.entries(etcd?.extraArgs ?? {});
   const usable = args.filter((arg) => accepts(version, arg) || !accepts(desired, arg));
   return {
-    ...rest,
+    ...(image === undefined ? spec : withImageThatRan(observed, spec, text)),
     version: text,
-    ...(image !== undefined && runningImage !== undefined && { image: runningImage }),
-    ...(etcd && {
-      etcd: usable.length < args.length ? { ...etcd, extraArgs: Object.fromEntries(usable) } : etcd,
-    }),
+    ...(usable.length < args.length && { etcd: { ...etcd, extraArgs: Object.fromEntries(usable) } }),
   };
+}
+
+/** Prefers the image that has served, because the template's may be the reason why the members are down. */
+function withImageThatRan(
+  { statefulSet, pods }: ObservedCluster,
+  { image: _image, ...spec }: EtcdClusterSpec,
+  version: string,
+): EtcdClusterSpec {
+  const served = statefulSet?.configurations?.served?.spec;
+  if (served?.version === version) {
+    return withFieldsOf<EtcdClusterSpec>(spec, served, ['image', 'repository']);
+  }
+  const { image } =
+    [{ version: statefulSet?.templateVersion, image: statefulSet?.templateImage }, ...pods].find(
+      (each) => each.version !== undefined && formatEtcdVersion(each.version) === version,
+    ) ?? {};
+  return image === undefined ? spec : { ...spec, image };
 }
 
 /** Returns `spec` with the volumes of `source`, and with the quota that fits them. */

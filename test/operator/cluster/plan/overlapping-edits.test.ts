@@ -94,6 +94,17 @@ describe('a minor upgrade', () => {
     );
   });
 
+  it('does not keep a broken image while it holds back its own', () => {
+    const broken = single
+      .withSpec({ image: 'typo/etcd:3.6.16' })
+      .applied()
+      .set({ templateImage: 'typo/etcd:3.6.16' });
+    const { spec } = broken
+      .stuck(0, 'Unschedulable')
+      .withSpec({ image: 'mirror/etcd:3.7.3', version: '3.7.3' }).plan.configuration;
+    assert.deepEqual([spec.image, spec.version], [undefined, '3.6.16']);
+  });
+
   it('waits for its safety backup, and so does the restart for the rest of the edit', () => {
     const edited = anObservedCluster().served().withSpec({ version: '3.7.3' }).set({ updateRevision: 'r2' });
     const plan = planCluster(edited.observed, { version: { reason: 'BackingUp', message: 'Waiting.' } });
