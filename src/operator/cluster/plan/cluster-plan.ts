@@ -121,8 +121,13 @@ export function planCluster(observed: ObservedCluster, obstacles: Obstacles = {}
 function startPlanning(observed: ObservedCluster, obstacles: Obstacles): Planning {
   const { statefulSet, cluster } = observed;
   const { version: next, desiredVersion, running, blocked } = planVersion(observed);
-  const version = { version: statefulSet?.templateVersion ?? running ?? next, desiredVersion, running };
-  const reachable = blocked?.reason === 'StepNotSupported' ? next : desiredVersion;
+  const unreachable = blocked?.reason === 'StepNotSupported' ? { blocked } : undefined;
+  const version = {
+    version: statefulSet?.templateVersion ?? running ?? next,
+    desiredVersion,
+    running,
+    ...unreachable,
+  };
   const recorded = statefulSet?.configurations;
   return {
     observed,
@@ -131,7 +136,7 @@ function startPlanning(observed: ObservedCluster, obstacles: Obstacles): Plannin
     applied: appliedConfigurationOf(observed, version.version),
     served: observed.pods.length > 0 && isSettled(observed) ? recorded?.applied : recorded?.served,
     desired: {
-      spec: withVersion(observed, reachable),
+      spec: withVersion(observed, unreachable ? next : desiredVersion),
       tls: tlsGoalOf(cluster.spec.security),
     },
   };

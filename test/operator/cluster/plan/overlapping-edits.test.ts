@@ -153,6 +153,11 @@ describe('a pause', () => {
     assert.equal(edited.status.phase, 'Running');
   });
 
+  it('does not hide that the version cannot be reached', () => {
+    const paused = anObservedCluster().served().withSpec({ version: '3.5.35', pause: true });
+    assert.equal(paused.condition('UpgradeBlocked'), 'True StepNotSupported');
+  });
+
   it('leaves users and passwords alone, and holds a restore, if the record may lag behind them', () => {
     const paused = anObservedCluster().served().withSpec({ pause: true });
     const edited = paused.withSpec({ security: { tls: {}, auth: { enabled: true } } });
