@@ -160,7 +160,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   ]),
   {
     ...e2eShard('e2e-overlaps', 'the saved campaigns of overlapping operations', ['exclusive/campaign']),
-    budgetMinutes: 45,
+    budgetMinutes: 40,
   },
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',

@@ -298,7 +298,7 @@ export class CampaignRun {
 const DEFECTS_UNDONE: Fields = { 'storage.updateStrategy': 'Replace' };
 
 /** A restore may be refused if the backup does not suit the cluster, or if the quorum has returned. */
-const RESTORE_REFUSALS: readonly string[] = ['QuorumServes', 'QuorumLeft'];
+const RESTORE_REFUSALS: readonly string[] = ['BackupNeedsTls', 'QuorumServes', 'QuorumLeft'];
 
 function newRound({ version, size }: AnyModel): Round {
   return { version, hasBeenSmall: size < 3, hasLostPod: false, hasLostQuorum: false, mayBeTooSmall: false };

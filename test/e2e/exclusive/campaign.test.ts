@@ -22,8 +22,8 @@ const campaigns =
     ? seeds.map((seed) => [`seed-${seed}`, drawCampaign(seed)] as const)
     : readCampaigns(CAMPAIGN_STEPS?.split(' '));
 
-/** A campaign mostly waits, so two cores can run several. */
-const AT_ONCE = Number(CAMPAIGN_AT_ONCE || 3);
+/** With more campaigns on two cores, the agents' requests time out when many Pods start at once. */
+const AT_ONCE = Number(CAMPAIGN_AT_ONCE || 2);
 
 e2eTest(
   'a campaign of random operations keeps every invariant',
