@@ -191,25 +191,26 @@ describe('a spec whose certificates are unavailable', () => {
     });
   }
 
-  it('does not change a running cluster', async (t) => {
+  it('does not change the Pod template of a running cluster, but scales it', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.untilSettled();
-    const before = await generationOf(cluster);
+    const before = await templateOf(cluster);
     await cluster.edit({ spec: { size: 3, security: { tls: { caSecret: 'own-ca' } } } });
     const failed = await cluster.until(
       'reported',
       (each) => conditionOf(each, 'TLSReady')?.reason === 'SecretMissing',
     );
     assert.equal(conditionOf(failed, 'Available')?.status, 'True');
-    assert.equal(await generationOf(cluster), before);
+    assert.deepEqual(await templateOf(cluster), before);
+    await cluster.until('scaled', (each) => valueAt(each, 'status.readyReplicas') === 3);
     await cluster.edit({ spec: { security: null } });
     await cluster.untilSettled();
     assert.equal((await podsOf(testbed.client(), cluster)).length, 3);
   });
 });
 
-async function generationOf(cluster: ClusterHandle): Promise<unknown> {
+async function templateOf(cluster: ClusterHandle): Promise<unknown> {
   const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
-  return valueAt(body, 'metadata.generation');
+  return valueAt(body, 'spec.template');
 }

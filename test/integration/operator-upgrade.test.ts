@@ -142,7 +142,7 @@ describe('an operator with a new agent image', () => {
     await upgrade('agent:2', 0);
     await untilQueued(blocked, /raised from 0/);
     const foreign = { metadata: { labels: null, ownerReferences: null } };
-    await testbed.client().send('PATCH', `/api/v1/namespaces/${namespace}/services/a-client`, foreign, MERGE);
+    await testbed.client().send('PATCH', `/api/v1/namespaces/${namespace}/services/a-peer`, foreign, MERGE);
     await blocked.until('blocked', (each) => conditionOf(each, 'Progressing')?.reason === 'NameTaken');
     await upgrade('agent:2');
     await Promise.all(others.map((cluster) => untilReplaced(t, cluster)));

@@ -1,4 +1,4 @@
-/** Serves `/status` with long polling and `follow` for many fake agents in one process, each at its own address. */
+/** Serves `/readyz`, and `/status` with long polling and `follow`, for many fake agents in one process, each at its own address. */
 import { once } from 'node:events';
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
@@ -196,6 +196,11 @@ class AgentServer implements FakeAgentServer {
 
   answer(request: IncomingMessage, response: ServerResponse): void {
     const url = new URL(request.url ?? '/', 'http://agent');
+    if (url.pathname === '/readyz') {
+      const { state, isLearner, leaderId } = this.#status.etcd;
+      response.writeHead(state === 'running' && !isLearner && leaderId !== null ? 200 : 503).end();
+      return;
+    }
     if (url.pathname !== '/status') {
       response.writeHead(404).end();
       return;
