@@ -57,6 +57,7 @@ async function readOperatorMetrics(t: TestContext, scenario: Scenario): Promise<
   const spec = { clusterName: 'demo', backupName: 'nightly', dryRun: true, schedule: '@daily' };
   const metadata = { name: 'daily', namespace: 'default', uid: 'u', resourceVersion: '1' };
   metrics.followRehearsals(() => [readRestore({ metadata, spec })]);
+  metrics.followUpgrades(() => ({ queued: 0, rolling: 0, failing: 0 }));
   metrics.observeQueue({ kind: 'finished', key: 'default/demo', result: 'again', durationMs: 1 });
   return scrapeText(metrics);
 }
