@@ -61,8 +61,11 @@ const VERSIONED_SCENARIOS = [
   'unusable-data',
 ];
 
-/** These contract tests do not use etcd, and the shards of the etcd minors run them. */
+/** The shards of the etcd minors run these contract tests. */
 const STORE_CONTRACTS = ['azure-store', 'gcs-store', 'broken-transfers'];
+
+/** The tests of these stores need micromamba. */
+const CONDA_STORES = ['minio', 'seaweedfs'];
 
 function smokeTest(minor: string): Step {
   return {
@@ -108,7 +111,11 @@ export const GATE: readonly TestGroup[] = [
     budgetMinutes: 20,
     steps: [
       { suite: 'unit', checksCoverage: true },
-      { suite: 'contract', except: ['old-etcd-patches', 'minio', ...STORE_CONTRACTS], env: etcd('3.6') },
+      {
+        suite: 'contract',
+        except: ['old-etcd-patches', ...CONDA_STORES, ...STORE_CONTRACTS],
+        env: etcd('3.6'),
+      },
       {
         suite: 'simulation',
         except: [
@@ -164,7 +171,7 @@ function minorShard(minor: string): TestGroup {
   return shard(
     `etcd-${minor}`,
     `contract tests and scenarios with etcd ${minor}`,
-    { suite: 'contract', except: ['old-etcd-patches', 'minio'], env: etcd(minor) },
+    { suite: 'contract', except: ['old-etcd-patches', ...CONDA_STORES], env: etcd(minor) },
     { suite: 'scenario', files: VERSIONED_SCENARIOS, env: etcd(minor) },
   );
 }
@@ -194,9 +201,9 @@ export const SHARDS: readonly TestGroup[] = [
       env: { QUORATE_SOAK: '1', HISTORY_SEED: '203', HISTORY_RUNS: '4' },
     },
   ),
-  shard('minio', 'the documented IAM policy, object lock and server-side encryption; needs micromamba', {
+  shard('minio', 'MinIO with the documented IAM policy and object lock, and SeaweedFS; needs micromamba', {
     suite: 'contract',
-    files: ['minio'],
+    files: CONDA_STORES,
   }),
   shard(
     'random',

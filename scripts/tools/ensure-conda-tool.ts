@@ -9,6 +9,7 @@ import { assertPrepared } from './prepared-tools.ts';
 const DOWNLOAD_MS_MAX = 10 * 60_000;
 /** quorate does not run etcd 3.4, but migrates from it. */
 export const ETCD_3_4 = '3.4.16';
+const SEAWEEDFS = '4.18';
 const MINIO_SERVER = '2025.01.20.14.49.07';
 const MINIO_CLIENT = '2025.08.13.08.35.41';
 
@@ -42,6 +43,11 @@ export function ensureMinio(): { readonly minio: string; readonly mc: string } {
   const packages = [`minio-server=${MINIO_SERVER}`, `minio-client=${MINIO_CLIENT}`];
   const directory = ensureCondaTool('minio', MINIO_SERVER, packages, ['minio', 'mc']);
   return { minio: join(directory, 'minio'), mc: join(directory, 'mc') };
+}
+
+/** Returns the path of the program `weed`. */
+export function ensureSeaweedFs(): string {
+  return join(ensureCondaTool('seaweedfs', SEAWEEDFS, [`seaweedfs=${SEAWEEDFS}`], ['weed']), 'weed');
 }
 
 /** Returns the directory that contains `etcd` and `etcdctl`. */

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { join, matchesGlob } from 'node:path';
 import { errorText } from '../../src/runtime/error-text.ts';
 import { ensureApplications } from './ensure-applications.ts';
-import { ensureMinio } from './ensure-conda-tool.ts';
+import { ensureMinio, ensureSeaweedFs } from './ensure-conda-tool.ts';
 import {
   CHART_FORMAT_1_COMMIT,
   ensureEarlierRelease,
@@ -79,6 +79,7 @@ const TOOLS: readonly TestTool[] = [
     ensure: () => ensureOwnGoTool(tool),
   })),
   { name: 'minio', files: 'test/contract/minio.test.ts', ensure: ensureMinio },
+  { name: 'seaweedfs', files: 'test/contract/seaweedfs.test.ts', ensure: ensureSeaweedFs },
   {
     name: LINEARIZABILITY.name,
     files:

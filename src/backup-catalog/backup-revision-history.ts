@@ -44,6 +44,8 @@ export type RevisionHistory = {
   readonly parent: string | undefined;
   /** Set if a restore has replaced the cluster with this cluster ID. */
   readonly takeover?: Takeover | undefined;
+  /** The takeovers of this cluster ID up to this time were revoked. */
+  readonly revokedUntil?: string;
   /** Whether an archive was expected to store the changes between the snapshots. */
   readonly isContinuous: boolean;
   /** Ordered by revision. */

@@ -16,6 +16,7 @@ import { manifestNameOf, readManifest } from './read-backup-manifest.ts';
 import type { SegmentDirectory } from './segment-names.ts';
 import { segmentPrefixOf } from './segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
+import { marksOf } from './takeover-marks.ts';
 
 export type Catalog = {
   readonly histories: readonly RevisionHistory[];
@@ -52,11 +53,13 @@ export async function readCatalog(
   const histories: RevisionHistory[] = [];
   const unfinished: Catalog['unfinished'][number][] = [];
   const listings = await listHistories(store, prefix, signal);
-  const marked = listings.filter(({ takeover }) => takeover !== undefined);
+  const marked = listings.filter(({ markNames }) => markNames.length > 0);
 
   for (const listing of listings) {
     const { clusterId, folder } = listing;
-    const { takeover } = marked.find((each) => each.clusterId === clusterId && each.folder === folder) ?? {};
+    const { markNames = [] } =
+      marked.find((each) => each.clusterId === clusterId && each.folder === folder) ?? {};
+    const marks = marksOf(clusterId, markNames);
     for (const { objects } of [...listing.snapshots.values()].filter((each) => !isComplete(each))) {
       unfinished.push(...objects.map((object) => ({ ...object, clusterId })));
     }
@@ -65,7 +68,7 @@ export async function readCatalog(
       readSnapshots(reader, listing, completeSnapshotsOf(listing)),
       Promise.all(listing.directories.map((kind) => foldSegments(reader, listing, kind, index?.after[kind]))),
     ]);
-    histories.push({ ...historyOf(listing, snapshots, index, folded), ...(takeover && { takeover }) });
+    histories.push({ ...historyOf(listing, snapshots, index, folded), ...marks });
   }
 
   const lastWriteMs = [
@@ -156,7 +159,7 @@ function isComplete({ objects }: ListedSnapshot): boolean {
 }
 
 function completeSnapshotsOf({ snapshots }: Listing): readonly ListedSnapshot[] {
-  return [...snapshots.values()].filter(isComplete);
+  return [...snapshots.values()].filter(isComplete).toSorted((a, b) => (a.stem < b.stem ? -1 : 1));
 }
 
 /** Reads the index of a history, and adds its manifests to the cache. */

@@ -15,18 +15,27 @@ export function takeoverDirectoryOf(folder: string, clusterId: string): string {
   return `${folder}${clusterId}/takeover/`;
 }
 
-/** Returns the mark that is in effect after one more object. Objects must come in the order of their names. */
-export function nextTakeover(
-  before: Takeover | undefined,
-  clusterID: string,
-  name: string,
-): Takeover | undefined {
-  const [, year, month, day, hour, minute, second, revision] = NAME.exec(name) ?? [];
-  const time = `${year}-${month}-${day}T${hour}:${minute}:${second}Z`;
-  if (Number.isNaN(Date.parse(time))) {
-    return before;
+type Marks = {
+  /** The mark that is in effect. */
+  readonly takeover?: Takeover;
+  /** The marks up to this time are revoked. */
+  readonly revokedUntil?: string;
+};
+
+/** Interprets the names of the objects in the takeover directory of a cluster ID. */
+export function marksOf(clusterID: string, names: readonly string[]): Marks {
+  let marks: Marks = {};
+  for (const name of names.toSorted()) {
+    const [, year, month, day, hour, minute, second, revision] = NAME.exec(name) ?? [];
+    const time = `${year}-${month}-${day}T${hour}:${minute}:${second}Z`;
+    if (!Number.isNaN(Date.parse(time))) {
+      marks =
+        revision === undefined
+          ? { revokedUntil: time }
+          : { ...marks, takeover: { clusterID, time, revision: Number(revision) } };
+    }
   }
-  return revision === undefined ? undefined : { clusterID, time, revision: Number(revision) };
+  return marks;
 }
 
 /** @throws StoreError */
@@ -36,11 +45,8 @@ export async function findTakeover(
   clusterId: string,
   signal: AbortSignal,
 ): Promise<Takeover | undefined> {
-  let takeover: Takeover | undefined;
-  for await (const { name } of store.list(takeoverDirectoryOf(folder, clusterId), signal)) {
-    takeover = nextTakeover(takeover, clusterId, name);
-  }
-  return takeover;
+  const objects = store.list(takeoverDirectoryOf(folder, clusterId), signal);
+  return marksOf(clusterId, await Array.fromAsync(objects, ({ name }) => name)).takeover;
 }
 
 /** Writes a mark, or its revocation. `author` tells a person who reads the object where it came from. @throws StoreError */

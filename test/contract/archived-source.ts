@@ -5,6 +5,8 @@ import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import type { BackupStoreClient } from '../../src/adapters/backup-store/backup-store.ts';
 import { createLocalDirectoryStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { databaseOf } from '../../src/adapters/etcd/read-offline-cluster-metadata.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
@@ -13,6 +15,7 @@ import { takeCatalogedBackup } from '../../src/jobs/backup/take-backup.ts';
 import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { verifyBackup } from '../../src/jobs/verify/run-restore-test.ts';
+import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { aStoreDirectory } from '../adapters/backup-store/store-directory-fixture.ts';
 import { type EtcdOptions, startEtcd } from '../support/etcd-process.ts';
@@ -24,7 +27,12 @@ import { apisOf, openClients, STORED_CLUSTER, startTestArchive } from './stored-
 const LATEST = { kind: 'newest', folder: folderOf(STORED_CLUSTER) } as const;
 
 /** Starts a member, and provides a store with the operations of the Jobs. */
-export async function aSource(t: TestContext, version: string, extraConfig: EtcdOptions['extraConfig'] = {}) {
+export async function aSource(
+  t: TestContext,
+  version: string,
+  extraConfig: EtcdOptions['extraConfig'] = {},
+  store = createLocalDirectoryStore(aStoreDirectory()),
+) {
   const { signal } = t;
   const addresses = await claimLoopbackAddresses();
   const clients = openClients();
@@ -47,7 +55,7 @@ export async function aSource(t: TestContext, version: string, extraConfig: Etcd
   };
   const dataDirectory = join(aStoreDirectory(), 'data');
   const etcd = await start(dataDirectory);
-  const [url, apis, store] = [etcd.clientUrl, apisOf(clients), createLocalDirectoryStore(aStoreDirectory())];
+  const [url, apis] = [etcd.clientUrl, apisOf(clients)];
   const client = clients.of(url);
   const etcdutl = await etcdutlOf(version, signal);
   const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
@@ -117,4 +125,18 @@ export async function leasesOf(client: Client): Promise<Record<string, string>> 
   const { leases } = await client.listLeases({});
   const ttlOf = async (ID: string) => [ID, (await client.leaseTimeToLive(BigInt(ID), {})).grantedTTL];
   return Object.fromEntries(await Promise.all(leases.map(({ ID }) => ttlOf(ID))));
+}
+
+/** Archives a real etcd to `store`, takes a backup, and restores a time between two later writes. */
+export async function assertPointInTimeRestore(t: TestContext, store: BackupStoreClient): Promise<void> {
+  const source = await aSource(t, DEFAULT_ETCD_VERSION, {}, store);
+  const archive = await source.archive();
+  await archive.stored(await source.put('first'));
+  await source.backUp();
+  await archive.stored(await source.put('second'));
+  const [untilMs, expected] = [Date.now(), await dump(source.client)];
+  await setTimeout(2);
+  await archive.stored(await source.put('later'));
+  await archive.stop();
+  assert.deepEqual(await dump((await source.restore({ untilMs })).client), expected);
 }

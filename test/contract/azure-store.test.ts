@@ -16,6 +16,7 @@ import type { AzureSettings } from '../../src/adapters/backup-store/store-settin
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
 import { aStoreDirectory } from '../adapters/backup-store/store-directory-fixture.ts';
 import { inChunks } from '../jobs/byte-fixtures.ts';
+import { assertPointInTimeRestore } from './archived-source.ts';
 import { AZURE_OWNER, startAzureServer, trustedCertificate } from './azure-server.ts';
 import { behindProxy, setEnvironment, xmlError } from './server-process.ts';
 
@@ -69,6 +70,9 @@ async function startTokenEndpoint(t: TestContext, accepted: string): Promise<str
 
 describe('an Azure container', () => {
   itSatisfiesStoreContract(async (t) => createAzureStore(await startAzureServer(t)));
+
+  it('restores real etcd to a point in time', async (t) =>
+    assertPointInTimeRestore(t, createAzureStore(await startAzureServer(t))));
 
   it('reports a missing container and a wrong key', async (t) => {
     const right = await startAzureServer(t);

@@ -6,6 +6,7 @@ import { describe, it } from 'node:test';
 import { createGcsStore } from '../../src/adapters/backup-store/gcs-store.ts';
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
+import { assertPointInTimeRestore } from './archived-source.ts';
 import { GCS_TOKEN, startGcsServer } from './gcs-server.ts';
 import { behindProxy, setEnvironment } from './server-process.ts';
 
@@ -13,6 +14,9 @@ const NEVER = new AbortController().signal;
 
 describe('a Google Cloud Storage bucket', () => {
   itSatisfiesStoreContract(async (t) => createGcsStore(await startGcsServer(t)));
+
+  it('restores real etcd to a point in time', async (t) =>
+    assertPointInTimeRestore(t, createGcsStore(await startGcsServer(t))));
 
   it('reports a wrong endpoint and a missing bucket', async (t) => {
     const right = await startGcsServer(t);

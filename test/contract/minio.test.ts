@@ -14,6 +14,7 @@ import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-st
 import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
 import { BackupWorld } from '../jobs/support/backup-world.ts';
 import { seededBytes } from '../support/test-seed.ts';
+import { assertPointInTimeRestore } from './archived-source.ts';
 import { s3ClientOf } from './s3-server.ts';
 import { startServer } from './server-process.ts';
 
@@ -95,6 +96,9 @@ async function backUpAndPrune(store: BackupStoreClient, before = async (_oldest:
 
 describe('MinIO with exactly the documented policy', () => {
   itSatisfiesStoreContract(async (t) => (await startMinio(t)).open());
+
+  it('restores real etcd to a point in time', async (t) =>
+    assertPointInTimeRestore(t, (await startMinio(t)).open()));
 
   it('takes, prunes and restores backups', async (t) => {
     const { world, refused, revisions } = await backUpAndPrune((await startMinio(t)).open());

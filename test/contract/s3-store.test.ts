@@ -5,6 +5,7 @@ import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
 import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
 import { itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
 import { inChunks } from '../jobs/byte-fixtures.ts';
+import { assertPointInTimeRestore } from './archived-source.ts';
 import { s3ClientOf, startS3Server } from './s3-server.ts';
 import { behindProxy, xmlError } from './server-process.ts';
 
@@ -15,6 +16,12 @@ describe('an S3 bucket', () => {
   itSatisfiesStoreContract(async (t) => {
     opened += 1;
     return createS3Store({ ...(await startS3Server(t)), path: `etcd/${opened}` });
+  });
+
+  it('restores real etcd to a point in time', async (t) => {
+    const store = createS3Store(await startS3Server(t));
+    t.after(() => store.close());
+    await assertPointInTimeRestore(t, store);
   });
 
   it('reports a missing bucket, wrong credentials and a wrong endpoint with distinct codes', async (t) => {

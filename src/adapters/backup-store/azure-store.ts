@@ -1,8 +1,13 @@
 import { Readable } from 'node:stream';
 import { DefaultAzureCredential, WorkloadIdentityCredential } from '@azure/identity';
-import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
+import {
+  type BlobItem,
+  BlobServiceClient,
+  type ContainerClient,
+  StorageSharedKeyCredential,
+} from '@azure/storage-blob';
 import type { BackupStoreClient, StoredObject } from './backup-store.ts';
-import { type BucketKeyRange, bucketLister, prefixedNames } from './bucket-keys.ts';
+import { type BucketKeyRange, bucketListers, directoryEntry, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore, withStallTimeout } from './stalled-transfer-timeout.ts';
 import type { AzureSettings } from './store-settings.ts';
@@ -66,7 +71,7 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
         signal,
       );
     },
-    list: bucketLister(
+    ...bucketListers(
       names,
       (range, signal) => listKeys(container, range, signal),
       (error, prefix) => azureErrorOf(error, settings, prefix, true),
@@ -113,12 +118,23 @@ function podIdentity(): DefaultAzureCredential | WorkloadIdentityCredential {
 
 async function* listKeys(
   container: ContainerClient,
-  { prefix, start }: BucketKeyRange,
+  { prefix, start, delimiter }: BucketKeyRange,
   abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
   const options = { prefix, abortSignal, ...(start === undefined ? {} : { startFrom: start }) };
-  for await (const { name, properties } of container.listBlobsFlat(options)) {
-    yield { name, bytes: properties.contentLength ?? 0, modifiedAtMs: properties.lastModified.getTime() };
+  const objectOf = ({ name, properties }: BlobItem): StoredObject => ({
+    name,
+    bytes: properties.contentLength ?? 0,
+    modifiedAtMs: properties.lastModified.getTime(),
+  });
+  if (delimiter === undefined) {
+    for await (const blob of container.listBlobsFlat(options)) {
+      yield objectOf(blob);
+    }
+  } else {
+    for await (const entry of container.listBlobsByHierarchy(delimiter, options)) {
+      yield entry.kind === 'prefix' ? directoryEntry(entry.name) : objectOf(entry);
+    }
   }
 }
 

@@ -29,11 +29,18 @@ export type BackupStoreClient = {
   /** Opens an object for reading. @throws StoreError when opening the object, or later while reading the stream */
   read(name: string, signal: AbortSignal): Promise<ByteStream>;
   /**
-   * Lists the objects whose names start with `prefix`, sorted by full name, so `a1.2/x` precedes `a1/x`. With `after`,
-   * which need not exist, lists only the names that sort after it. The caller can stop iterating at any time.
+   * Lists the objects whose names start with `prefix`. Stores disagree on where a slash sorts, so the names are sorted
+   * only if all of them have their slashes at the same positions. Only such a listing can start `after` a name, which
+   * need not exist but must have the same form. The caller can stop iterating at any time.
    * @throws StoreError
    */
   list(prefix: string, signal: AbortSignal, after?: string): AsyncIterable<StoredObject>;
+  /**
+   * Lists the objects and the subdirectories of `directory`, in any order. The name of a directory ends with a slash,
+   * except that the root is `''`. Some stores also list empty directories.
+   * @throws StoreError
+   */
+  listChildren(directory: string, signal: AbortSignal): AsyncIterable<StoredObject>;
   /** Deletes an object. A missing object is not an error. @throws StoreError */
   remove(name: string, signal: AbortSignal): Promise<void>;
   /** Deletes the data that interrupted writes left behind, which `list` does not show. @throws StoreError */

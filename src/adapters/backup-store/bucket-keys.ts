@@ -13,30 +13,47 @@ export function prefixedNames(path: string): PrefixedNames {
 }
 
 /** The keys to list. The server may omit the keys up to and including `start`. */
-export type BucketKeyRange = { readonly prefix: string; readonly start: string | undefined };
+export type BucketKeyRange = {
+  readonly prefix: string;
+  readonly start?: string | undefined;
+  /** If set, each subdirectory is listed as one entry. */
+  readonly delimiter?: '/';
+};
 
-/** Builds `BackupStore.list` from a function that lists objects under their bucket keys. */
-export function bucketLister(
+export function directoryEntry(name: string): StoredObject {
+  return { name, bytes: 0, modifiedAtMs: 0 };
+}
+
+/** Builds the listings of a store from a function that lists objects under their bucket keys. */
+export function bucketListers(
   { keyOf, nameOf }: PrefixedNames,
   listKeys: (range: BucketKeyRange, signal: AbortSignal) => AsyncIterable<StoredObject>,
   errorOf: (error: unknown, prefix: string) => unknown,
-): BackupStoreClient['list'] {
-  return async function* (prefix, signal, after = '') {
-    // Some servers reject a start outside the prefix. Such a start selects either all names or none.
-    if (after > prefix && !after.startsWith(prefix)) {
-      return;
-    }
-    const range = { prefix: keyOf(prefix), start: after > prefix ? keyOf(after) : undefined };
+): Pick<BackupStoreClient, 'list' | 'listChildren'> {
+  async function* listAfter(range: BucketKeyRange, after: string, signal: AbortSignal) {
     try {
       for await (const object of listKeys(range, signal)) {
         const name = nameOf(object.name);
-        // GCS and Azure include the start, and other servers may ignore it.
         if (name > after) {
           yield { ...object, name };
         }
       }
     } catch (error) {
-      throw errorOf(error, prefix);
+      throw errorOf(error, nameOf(range.prefix));
     }
+  }
+
+  return {
+    list: async function* (prefix, signal, after = '') {
+      // Some servers reject a start outside the prefix. Such a start selects either all names or none.
+      if (after <= prefix || after.startsWith(prefix)) {
+        // GCS and Azure include the start, and other servers may ignore it.
+        const start = after > prefix ? keyOf(after) : undefined;
+        yield* listAfter({ prefix: keyOf(prefix), start }, after, signal);
+      }
+    },
+    // Some tools store an empty object with the name of the directory, which is not a child.
+    listChildren: (directory, signal) =>
+      listAfter({ prefix: keyOf(directory), delimiter: '/' }, directory, signal),
   };
 }

@@ -7,9 +7,10 @@ import {
   IdempotencyStrategy,
   Storage,
 } from '@google-cloud/storage';
+import * as v from 'valibot';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { BackupStoreClient, StoredObject } from './backup-store.ts';
-import { type BucketKeyRange, bucketLister, prefixedNames } from './bucket-keys.ts';
+import { type BucketKeyRange, bucketListers, directoryEntry, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore } from './stalled-transfer-timeout.ts';
 import { StoreError } from './store-error.ts';
@@ -63,7 +64,7 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
         signal,
       );
     },
-    list: bucketLister(
+    ...bucketListers(
       names,
       (range, signal) => listKeys(bucket, range, signal),
       (error, prefix) => gcsErrorOf(error, settings, prefix, true),
@@ -104,15 +105,24 @@ function parseCredentials(text: string): object {
 }
 
 /** Requests each page on demand, because the stream of the library reads ahead. */
+const directoriesSchema = v.object({ prefixes: v.optional(v.array(v.string())) });
+
 async function* listKeys(
   bucket: Bucket,
-  { prefix, start }: BucketKeyRange,
+  { prefix, start, delimiter }: BucketKeyRange,
   signal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  let query: GetFilesOptions | null = { prefix, ...(start === undefined ? {} : { startOffset: start }) };
+  let query: GetFilesOptions | null = {
+    prefix,
+    ...(start && { startOffset: start }),
+    ...(delimiter && { delimiter }),
+  };
   while (query) {
     signal.throwIfAborted();
-    const [files, nextQuery]: GetFilesResponse = await bucket.getFiles({ ...query, autoPaginate: false });
+    const [files, nextQuery, response]: GetFilesResponse = await bucket.getFiles({
+      ...query,
+      autoPaginate: false,
+    });
     for (const { name, metadata } of files) {
       yield {
         name,
@@ -120,6 +130,7 @@ async function* listKeys(
         modifiedAtMs: Date.parse(metadata.updated ?? '') || 0,
       };
     }
+    yield* (v.parse(directoriesSchema, response).prefixes ?? []).map(directoryEntry);
     query = nextQuery;
   }
 }

@@ -5,6 +5,7 @@ import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import type { BackupStoreClient, IncompleteWriteScope, StoredObject } from './backup-store.ts';
+import { directoryEntry } from './bucket-keys.ts';
 import { StoreError, type StoreErrorCode } from './store-error.ts';
 import { mapErrors, type StoreErrorMapping } from './translate-sdk-error.ts';
 
@@ -31,7 +32,8 @@ export function createLocalDirectoryStore(folder: string, hardLink: typeof link 
     write: (name, bytes, signal) =>
       mapped(name, () => writeAtomically(pathOf(name), pathOf(partialNameOf(name)), bytes, hardLink, signal)),
     read: (name, signal) => mapped(name, () => openToRead(pathOf(name), name, signal)),
-    list: (prefix, signal, after) => listObjects(folder, prefix, signal, after),
+    list: (prefix, signal, after) => listObjects(folder, { prefix, after }, signal),
+    listChildren: (prefix, signal) => listObjects(folder, { prefix, isShallow: true }, signal),
     remove: (name) => mapped(name, () => removeFile(folder, name)),
     removeIncompleteWrites: (scope, signal) =>
       mapped(scope.prefix, () => removePartialFiles(folder, scope, signal)),
@@ -156,18 +158,13 @@ async function removeFile(folder: string, name: string): Promise<void> {
 
 async function* listObjects(
   folder: string,
-  prefix: string,
+  query: DirectoryQuery,
   signal: AbortSignal,
-  after: string | undefined,
 ): AsyncGenerator<StoredObject, void, undefined> {
   try {
-    yield* listDirectory(
-      folder,
-      { prefix, after, includes: (name) => !name.endsWith(PARTIAL_SUFFIX) },
-      signal,
-    );
+    yield* listDirectory(folder, { ...query, includes: (name) => !name.endsWith(PARTIAL_SUFFIX) }, signal);
   } catch (error) {
-    throw storeErrorOf(error, join(folder, prefix));
+    throw storeErrorOf(error, join(folder, query.prefix));
   }
 }
 
@@ -233,6 +230,8 @@ type DirectoryQuery = {
   readonly after?: string | undefined;
   /** Returns whether to list a file, or to enter a directory. The name of a directory ends with a slash. */
   readonly includes?: (name: string) => boolean;
+  /** Whether to list each subdirectory instead of its files. */
+  readonly isShallow?: boolean;
   readonly namesMax?: number;
 };
 
@@ -244,7 +243,7 @@ function isSafeSegment(segment: string): boolean {
 /** Directories outside the query are not opened, because they may be huge or unreadable. @throws the system error */
 export async function* listDirectory(
   root: string,
-  { prefix, after = '', includes = () => true, namesMax = NAMES_PER_PASS_MAX }: DirectoryQuery,
+  { prefix, after = '', includes = () => true, isShallow, namesMax = NAMES_PER_PASS_MAX }: DirectoryQuery,
   signal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
   const isSelected = (name: string): boolean =>
@@ -259,12 +258,13 @@ export async function* listDirectory(
       const entries = await readFirstEntries(join(root, directory), isNext, namesMax, signal);
       for (const group of groupFiles(entries)) {
         signal.throwIfAborted();
-        yield* group[0]?.endsWith('/')
-          ? walk(`${directory}${group[0]}`)
-          : await statFiles(
-              root,
-              group.map((entry) => `${directory}${entry}`),
-            );
+        const names = group.map((entry) => `${directory}${entry}`);
+        const [first = ''] = names;
+        if (first.endsWith('/')) {
+          yield* isShallow ? [directoryEntry(first)] : walk(first);
+        } else {
+          yield* await statFiles(root, names);
+        }
       }
       last = entries[namesMax - 1];
     }

@@ -9,6 +9,7 @@ export function rateLimitedStore(store: BackupStoreClient, bytesPerSecond: numbe
     write: (name, bytes, signal) => store.write(name, throttle(bytes, bytesPerSecond, signal), signal),
     read: async (name, signal) => throttle(await store.read(name, signal), bytesPerSecond, signal),
     list: (prefix, signal, after) => store.list(prefix, signal, after),
+    listChildren: (directory, signal) => store.listChildren(directory, signal),
     remove: (name, signal) => store.remove(name, signal),
     removeIncompleteWrites: (scope, signal) => store.removeIncompleteWrites(scope, signal),
     close: () => store.close(),

@@ -14,7 +14,7 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import type { BackupStoreClient, StoredObject } from './backup-store.ts';
-import { type BucketKeyRange, bucketLister, prefixedNames } from './bucket-keys.ts';
+import { type BucketKeyRange, bucketListers, directoryEntry, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { s3ErrorOf, statusOf } from './s3-error.ts';
 import { type S3ObjectLocation, S3Uploader } from './s3-upload.ts';
@@ -56,7 +56,7 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
         signal,
       );
     },
-    list: bucketLister(
+    ...bucketListers(
       names,
       (range, signal) => listKeys(client, Bucket, range, signal),
       (error, prefix) => s3ErrorOf(error, settings, prefix, true),
@@ -140,13 +140,17 @@ function createClient(settings: S3Settings, idleMsMax: number): S3Client {
 async function* listKeys(
   client: S3Client,
   Bucket: string,
-  { prefix, start }: BucketKeyRange,
+  { prefix, start, delimiter }: BucketKeyRange,
   abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  const input = { Bucket, Prefix: prefix, StartAfter: start };
-  for await (const { Name, IsTruncated, Contents } of paginateListObjectsV2({ client }, input, {
-    abortSignal,
-  })) {
+  const input = { Bucket, Prefix: prefix, StartAfter: start, Delimiter: delimiter };
+  for await (const { Name, IsTruncated, Contents, CommonPrefixes = [] } of paginateListObjectsV2(
+    { client },
+    input,
+    {
+      abortSignal,
+    },
+  )) {
     // The SDK parses any empty response as an empty bucket, such as the download of a directory marker.
     if ((Name ?? IsTruncated ?? Contents) === undefined) {
       throw Object.assign(new Error('the response is not a list of objects'), {
@@ -158,6 +162,7 @@ async function* listKeys(
         yield { name: Key, bytes: Size, modifiedAtMs: LastModified?.getTime() ?? 0 };
       }
     }
+    yield* CommonPrefixes.flatMap(({ Prefix }) => (Prefix === undefined ? [] : directoryEntry(Prefix)));
   }
 }
 

@@ -12,6 +12,28 @@ export function stallGuardedStore(store: BackupStoreClient, idleMs: number): Bac
   const guarded = <T>(name: string, work: (guard: Guard) => Promise<T>): Promise<T> =>
     withStallTimeout(limitMs, `${store.place}${name}`, work);
 
+  async function* guardListing<T>(
+    prefix: string,
+    signal: AbortSignal,
+    list: (scope: AbortSignal) => AsyncIterable<T>,
+  ): AsyncGenerator<T, void, undefined> {
+    const scope = new AbortController();
+    const objects = list(AbortSignal.any([signal, scope.signal]))[Symbol.asyncIterator]();
+    try {
+      for (;;) {
+        const next = await guarded(prefix, () => objects.next());
+        if (next.done === true) {
+          return;
+        }
+        yield next.value;
+      }
+    } finally {
+      scope.abort();
+      // Do not wait, because a stalled listing would never return.
+      objects.return?.().catch(() => undefined);
+    }
+  }
+
   return {
     ...store,
     write: (name, bytes, signal) =>
@@ -22,25 +44,10 @@ export function stallGuardedStore(store: BackupStoreClient, idleMs: number): Bac
       guarded(name, (guard) => store.read(name, AbortSignal.any([signal, guard.signal]))),
     remove: (name, signal) =>
       guarded(name, (guard) => store.remove(name, AbortSignal.any([signal, guard.signal]))),
-    list: async function* (prefix, signal, after) {
-      const scope = new AbortController();
-      const objects = store
-        .list(prefix, AbortSignal.any([signal, scope.signal]), after)
-        [Symbol.asyncIterator]();
-      try {
-        for (;;) {
-          const next = await guarded(prefix, () => objects.next());
-          if (next.done === true) {
-            return;
-          }
-          yield next.value;
-        }
-      } finally {
-        scope.abort();
-        // Do not wait, because a stalled listing would never return.
-        objects.return?.().catch(() => undefined);
-      }
-    },
+    list: (prefix, signal, after) =>
+      guardListing(prefix, signal, (scope) => store.list(prefix, scope, after)),
+    listChildren: (directory, signal) =>
+      guardListing(directory, signal, (scope) => store.listChildren(directory, scope)),
   };
 }
 

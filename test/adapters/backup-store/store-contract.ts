@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
+import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
 import { allOf, inChunks } from '../../jobs/byte-fixtures.ts';
+import { BackupWorld } from '../../jobs/support/backup-world.ts';
 import { seededBytes } from '../../support/test-seed.ts';
 
 const NEVER = new AbortController().signal;
@@ -37,48 +39,84 @@ export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<Backu
     await store.close();
   });
 
-  it('lists in the order of full names, after any name, and can be stopped early', async (t) => {
+  it('lists the children of a directory, and everything below a prefix', async (t) => {
     const store = await open(t);
-    const all = [
-      'a0',
-      'a1-b',
-      'a1.2/x',
-      'a1/b.c',
-      'a1/b/c/1',
-      'a1/b/c/2',
-      'a1/b/d/1',
-      'a1/x',
-      'a10/x',
-      'b/x',
-    ];
+    const all = ['a0', 'a1-b/x', 'a1.2/x', 'a1/b.c', 'a1/b/c/1', 'a1/b/c/2', 'a1/b/d/1', 'a10/x', 'b/x'];
     for (const name of all.toReversed()) {
       await store.write(name, inChunks(Buffer.of(1)), NEVER);
     }
-    const unused = [
-      '',
-      '0',
-      'a1',
-      'a1.',
-      'a1/',
-      'a1/b',
-      'a1/b/',
-      'a1/b/c/15',
-      'a1/b/cc/1',
-      'a1/~',
-      'a2/x',
-      'z',
-    ];
-    for (const prefix of ['', 'a1', 'a1/', 'a1/b/c/', 'a0/', 'none/']) {
+    for (const [directory, expected] of Object.entries({
+      '': ['a0', 'a1-b/', 'a1.2/', 'a1/', 'a10/', 'b/'],
+      'a1/': ['a1/b.c', 'a1/b/'],
+      'a1/b/': ['a1/b/c/', 'a1/b/d/'],
+      'a0/': [],
+      'none/': [],
+    })) {
+      const children = await Array.fromAsync(store.listChildren(directory, NEVER), ({ name }) => name);
+      assert.deepEqual(children.toSorted(), expected, directory);
+      const below = all.filter((name) => name.startsWith(directory));
+      assert.deepEqual((await names(store, directory)).toSorted(), below, directory);
+    }
+    await store.close();
+  });
+
+  it('sorts names of one form, starts after any name of that form, and can be stopped early', async (t) => {
+    const store = await open(t);
+    const all = ['s/1/1/10', 's/1/1/12', 's/1/3/30', 's/3/1/50', 's/3/1/52', 's/3/5/70'];
+    for (const name of [...all.toReversed(), 'r/9/9/99', 't/0/0/00']) {
+      await store.write(name, inChunks(Buffer.of(1)), NEVER);
+    }
+    const unused = ['s/', 's/0/9/0', 's/1/1/1', 's/1/1/11', 's/1/2/2', 's/2/0/4', 's/3/5/7', 's/4/0/8'];
+    for (const prefix of ['s/', 's/3/1/']) {
       for (const after of [undefined, ...all, ...unused]) {
         const expected = all.filter((name) => name.startsWith(prefix) && name > (after ?? ''));
         assert.deepEqual(await names(store, prefix, after), expected, `prefix ${prefix}, after ${after}`);
       }
     }
-    for await (const { name } of store.list('a1/', NEVER, 'a1/b/c/1')) {
-      assert.equal(name, 'a1/b/c/2');
+    for await (const { name } of store.list('s/', NEVER, 's/1/1/12')) {
+      assert.equal(name, 's/1/3/30');
       break;
     }
     await store.close();
+  });
+
+  it('finds clusters with similar names, and restores a continuous backup to a time', async (t) => {
+    const world = new BackupWorld();
+    t.after(() => world.stopArchive());
+    world.store = await open(t);
+    for (const [namespace, name] of [
+      ['team', 'demo-events'],
+      ['team-eu', 'demo'],
+      ['cafe', 'segments'],
+      ['team', 'demo'],
+    ] as const) {
+      world.place = { namespace, name };
+      await world.backUp();
+    }
+    await world.startArchive();
+    for (let count = 0; count < 12; count++) {
+      await world.put('counter', String(count));
+    }
+    const [untilMs, keys] = [world.nowMs - 1, world.etcd.keys];
+    await world.put('later');
+    await world.stopArchive();
+    await world.index();
+    world.etcd = world.etcd.rolledBackTo(3n);
+    await world.backUp();
+
+    const { histories } = await readCatalog(world.store, '', NEVER);
+    assert.deepEqual(
+      histories.map(({ folder, id, snapshots }) => `${folder}${id} ${snapshots.length}`),
+      [
+        'cafe/segments/a1 1',
+        'team-eu/demo/a1 1',
+        'team/demo-events/a1 1',
+        'team/demo/a1 2',
+        'team/demo/a1.2 1',
+      ],
+    );
+    assert.deepEqual(await world.restore({ untilMs }), keys);
+    await world.store.close();
   });
 
   it('never overwrites an existing object, small or large', async (t) => {

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
+import { folderOf } from '../../../src/backup-catalog/backup-names.ts';
 import type { RevisionHistory } from '../../../src/backup-catalog/backup-revision-history.ts';
 import { nextIndexOf, writeIndex } from '../../../src/backup-catalog/history-index.ts';
 import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
@@ -48,6 +49,7 @@ type FolderPick = Partial<Extract<BackupPick, { kind: 'newest' }>>;
 export class BackupWorld {
   etcd = new ModelEtcd('a1');
   cluster: { uid: string; generation: number; parent?: string } = { uid: 'uid-1', generation: 1 };
+  place = { namespace: 'team', name: 'demo' };
   key: BackupKey | undefined;
   /** The true time, which the store uses. */
   nowMs = Date.parse('2026-03-01T12:00:00Z');
@@ -140,7 +142,7 @@ export class BackupWorld {
     const full = { maxBackups: undefined, maxAgeMs: undefined, keep: undefined, ...policy };
     return pruneBackups(
       this.store,
-      FOLDER,
+      folderOf(this.place),
       { ...this.cluster, clusterId: this.etcd.clusterId, schedule },
       full,
       this.wallMs(),
@@ -246,7 +248,7 @@ export class BackupWorld {
   }
 
   #identity() {
-    return { namespace: 'team', name: 'demo', ...this.cluster };
+    return { ...this.place, ...this.cluster };
   }
 
   async #until(condition: () => boolean): Promise<void> {

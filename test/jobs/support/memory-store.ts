@@ -6,7 +6,12 @@ export type MemoryStore = BackupStoreClient & {
   readonly objects: Map<string, { bytes: Buffer; modifiedAtMs: number }>;
 };
 
-/** Creates an in-memory store whose modification times come from `nowMs`. */
+/** The order of SeaweedFS, and of Azure with a hierarchical namespace. */
+function slashFirst(a: string, b: string): number {
+  return a === b ? 0 : a.replaceAll('/', '\0') < b.replaceAll('/', '\0') ? -1 : 1;
+}
+
+/** Creates an in-memory store whose modification times come from `nowMs`. It sorts no more than a store must. */
 export function aMemoryStore(nowMs: () => number = Date.now): MemoryStore {
   const objects: MemoryStore['objects'] = new Map();
   return {
@@ -27,11 +32,20 @@ export function aMemoryStore(nowMs: () => number = Date.now): MemoryStore {
       return inChunks(object.bytes);
     },
     list: async function* (prefix, _signal, after = '') {
-      for (const [name, { bytes, modifiedAtMs }] of [...objects].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
-        if (name.startsWith(prefix) && name > after) {
+      for (const [name, { bytes, modifiedAtMs }] of [...objects].toSorted(([a], [b]) => slashFirst(a, b))) {
+        if (name.startsWith(prefix) && slashFirst(name, after) > 0) {
           yield { name, bytes: bytes.length, modifiedAtMs };
         }
       }
+    },
+    listChildren: async function* (directory) {
+      const children = [...objects]
+        .filter(([name]) => name.startsWith(directory))
+        .map(([name, { bytes, modifiedAtMs }]) => {
+          const child = name.slice(0, name.indexOf('/', directory.length) + 1 || undefined);
+          return [child, { name: child, bytes: bytes.length, modifiedAtMs }] as const;
+        });
+      yield* [...new Map(children).values()].toReversed();
     },
     remove: async (name) => void objects.delete(name),
     removeIncompleteWrites: async () => {},
