@@ -161,7 +161,10 @@ export const DEFECTS = {
     fields: { resources: { requests: { cpu: '5000', memory: '128Mi' }, limits: { memory: '512Mi' } } },
     cause: /Insufficient cpu/,
   },
-  nodeSelector: { fields: { 'podTemplate.nodeSelector': { pool: 'missing' } }, cause: /affinity\/selector/ },
+  nodeSelector: {
+    fields: { 'podTemplate.nodeSelector': { pool: 'missing' } },
+    cause: /affinity\/selector|node selector and affinity match no node/,
+  },
   image: { fields: { repository: 'quorate.test/missing', image: null }, cause: /quorate\.test\/missing/ },
   priorityClass: { fields: { 'podTemplate.priorityClassName': 'missing' }, cause: /no PriorityClass/ },
   storageClass: {
