@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:f7b8fbeead14bc97341cfe3469e9d44cbe310e457ec4d4c515324974f006fb27
+# Sources: sha256:97d5fd229f4f6b99b352da327d61210b5849b9cc56a6ddbd11ff0347f4e35621
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -864,6 +864,30 @@ spec:
                 storagePath:
                   description: The location of the stored backup.
                   type: string
+                earlierBackups:
+                  description: The newest three backups that earlier EtcdBackups of this name have stored, newest first. If this
+                    field is set, a restore of this EtcdBackup needs `spec.newest`.
+                  type: array
+                  items:
+                    description: A backup that an earlier EtcdBackup of the same name has stored.
+                    type: object
+                    required:
+                      - storagePath
+                      - revision
+                      - time
+                    properties:
+                      storagePath:
+                        description: The location of the stored backup.
+                        type: string
+                      revision:
+                        description: The revision.
+                        type: integer
+                        format: int64
+                      time:
+                        description: When the snapshot was taken, or when continuous backup received the change.
+                        type: string
+                        format: date-time
+                  x-kubernetes-list-type: atomic
                 etcdVersion:
                   description: The version of the etcd member that the snapshot was taken from.
                   type: string
@@ -960,8 +984,18 @@ spec:
                       type: string
                       format: date-time
                     predecessor:
-                      description: If the backup store has backups of another cluster with the same name, the ID of that cluster's
-                        newest backup history. Not set if this cluster was restored from those backups.
+                      description: If the backup store has backups of an earlier cluster with the same name, the ID of that
+                        cluster's newest backup history. Not set if this cluster was restored from the backups
+                        of another cluster.
+                      type: string
+                    otherPredecessors:
+                      description: The newest backup histories of further earlier clusters with the same name.
+                      type: array
+                      items:
+                        type: string
+                      x-kubernetes-list-type: atomic
+                    restoreError:
+                      description: Why a restore of the newest backups of this cluster would fail.
                       type: string
                     retentionError:
                       description: Why expired backups could not be deleted.
@@ -1000,6 +1034,10 @@ spec:
                           parent:
                             description: The ID of the preceding backup history, if this history began with a restore or a volume
                               rollback.
+                            type: string
+                          replacedBy:
+                            description: The ID of the newest backup history that has replaced this one through a restore in place, a
+                              takeover or a rollback.
                             type: string
                           takeoverTime:
                             description: When a restore with `takeOver` replaced the cluster of this backup history.
@@ -5530,7 +5568,7 @@ spec:
                   description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is
                     verified, the restore writes a takeover mark to the backup store, and the old cluster then
                     reports the condition `Superseded`. Requires `restoreType: New`, and write access to the
-                    backup store. When absent: false."
+                    backup store. With `dryRun`, the restore only checks that access. When absent: false."
                   type: boolean
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
@@ -5556,6 +5594,11 @@ spec:
                     several histories match, for example after a cluster was re-created with the same name.
                   type: string
                   maxLength: 32
+                newest:
+                  description: "If EtcdBackups with the name in `backupName` have stored several backups, restores the newest
+                    one. Without this field, such a restore fails and lists the backups. Set it if a pipeline
+                    re-creates a one-time EtcdBackup. When absent: false."
+                  type: boolean
                 serviceAccountName:
                   description: "The ServiceAccount of the restore Pod, for example a ServiceAccount with cloud permissions for
                     the backup store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or
@@ -5788,8 +5831,8 @@ spec:
                 - rule: "!has(self.clusterTemplate) || !has(self.clusterOverrides)"
                   message: "clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the
                     stored spec completely: remove one of them"
-                - rule: "!(has(self.dryRun) && self.dryRun) || !(has(self.takeOver) && self.takeOver)"
-                  message: "a dry run creates no cluster that could take over: remove dryRun or takeOver"
+                - rule: "!(has(self.newest) && self.newest) || has(self.backupName)"
+                  message: "newest selects among the backups with the name in backupName: remove newest, or set backupName"
                 - rule: "!(has(self.schedule) || has(self.maxDataAge)) || ((has(self.dryRun) && self.dryRun) &&
                     (!has(self.restoreType) || self.restoreType == 'New'))"
                   message: "schedule and maxDataAge apply only to a rehearsal: remove them, or set dryRun to true and use
@@ -5856,7 +5899,7 @@ spec:
                   type: object
                   properties:
                     clusterSpec:
-                      description: The spec that is stored with the backup.
+                      description: The spec of the cluster at the restored point, with the etcd version that ran then.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     encryptedSecrets:
@@ -5993,6 +6036,27 @@ spec:
                     history:
                       description: The ID of the backup history that the data was restored from.
                       type: string
+                    replaces:
+                      description: The clusters that a restore with `takeOver` has replaced, directly or through others.
+                      type: array
+                      items:
+                        description: A cluster that another cluster has replaced.
+                        type: object
+                        required:
+                          - id
+                          - since
+                        properties:
+                          id:
+                            description: The cluster ID of the replaced cluster, in hexadecimal.
+                            type: string
+                          since:
+                            description: When the cluster was replaced.
+                            type: string
+                            format: date-time
+                          isTakeover:
+                            description: Whether a takeover replaced the cluster, instead of a restore in place.
+                            type: boolean
+                      x-kubernetes-list-type: atomic
                     revision:
                       description: The revision of the backup or surviving member that the data was restored from.
                       type: integer

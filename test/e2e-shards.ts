@@ -62,6 +62,11 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     'stored-spec',
   ]),
   e2eShard(
+    'e2e-histories',
+    'reused backup names, late Jobs, a failover from Git, and the way back to an etcd version',
+    ['histories'],
+  ),
+  e2eShard(
     'e2e-restore-kills',
     'restores and recoveries with a Pod killed in a random state',
     ['exclusive/restore-kills'],

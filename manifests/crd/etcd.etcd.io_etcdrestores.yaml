@@ -2035,7 +2035,7 @@ spec:
                   description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is
                     verified, the restore writes a takeover mark to the backup store, and the old cluster then
                     reports the condition `Superseded`. Requires `restoreType: New`, and write access to the
-                    backup store. When absent: false."
+                    backup store. With `dryRun`, the restore only checks that access. When absent: false."
                   type: boolean
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
@@ -2061,6 +2061,11 @@ spec:
                     several histories match, for example after a cluster was re-created with the same name.
                   type: string
                   maxLength: 32
+                newest:
+                  description: "If EtcdBackups with the name in `backupName` have stored several backups, restores the newest
+                    one. Without this field, such a restore fails and lists the backups. Set it if a pipeline
+                    re-creates a one-time EtcdBackup. When absent: false."
+                  type: boolean
                 serviceAccountName:
                   description: "The ServiceAccount of the restore Pod, for example a ServiceAccount with cloud permissions for
                     the backup store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or
@@ -2293,8 +2298,8 @@ spec:
                 - rule: "!has(self.clusterTemplate) || !has(self.clusterOverrides)"
                   message: "clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the
                     stored spec completely: remove one of them"
-                - rule: "!(has(self.dryRun) && self.dryRun) || !(has(self.takeOver) && self.takeOver)"
-                  message: "a dry run creates no cluster that could take over: remove dryRun or takeOver"
+                - rule: "!(has(self.newest) && self.newest) || has(self.backupName)"
+                  message: "newest selects among the backups with the name in backupName: remove newest, or set backupName"
                 - rule: "!(has(self.schedule) || has(self.maxDataAge)) || ((has(self.dryRun) && self.dryRun) &&
                     (!has(self.restoreType) || self.restoreType == 'New'))"
                   message: "schedule and maxDataAge apply only to a rehearsal: remove them, or set dryRun to true and use
@@ -2361,7 +2366,7 @@ spec:
                   type: object
                   properties:
                     clusterSpec:
-                      description: The spec that is stored with the backup.
+                      description: The spec of the cluster at the restored point, with the etcd version that ran then.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     encryptedSecrets:
@@ -2498,6 +2503,27 @@ spec:
                     history:
                       description: The ID of the backup history that the data was restored from.
                       type: string
+                    replaces:
+                      description: The clusters that a restore with `takeOver` has replaced, directly or through others.
+                      type: array
+                      items:
+                        description: A cluster that another cluster has replaced.
+                        type: object
+                        required:
+                          - id
+                          - since
+                        properties:
+                          id:
+                            description: The cluster ID of the replaced cluster, in hexadecimal.
+                            type: string
+                          since:
+                            description: When the cluster was replaced.
+                            type: string
+                            format: date-time
+                          isTakeover:
+                            description: Whether a takeover replaced the cluster, instead of a restore in place.
+                            type: boolean
+                      x-kubernetes-list-type: atomic
                     revision:
                       description: The revision of the backup or surviving member that the data was restored from.
                       type: integer

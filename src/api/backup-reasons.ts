@@ -13,6 +13,7 @@ export const BACKUP_REASONS = [
   // Problems
   'SpecInvalid',
   'ClusterMissing',
+  'BackupNotRestorable',
   'ObjectRefused',
   'NameTaken',
   'PodWaits',

@@ -2,6 +2,7 @@
 
 import type { Takeover } from '../api/types/backup-catalog.ts';
 import type { EtcdId } from '../model/member.ts';
+import type { Replacement } from '../model/restore-progress-record.ts';
 import type { NamedBackup } from './backup-names.ts';
 import type { BackupManifest, BackupPurpose } from './manifest.ts';
 import type { Segment, SegmentDirectory } from './segment-names.ts';
@@ -42,6 +43,8 @@ export type RevisionHistory = {
   readonly generation: number;
   /** The ID of the history that this one was restored or rolled back from. */
   readonly parent: string | undefined;
+  /** Undefined if no manifest records the lineage. */
+  readonly replaces: readonly Replacement[] | undefined;
   /** Set if a restore has replaced the cluster with this cluster ID. */
   readonly takeover?: Takeover | undefined;
   /** The takeovers of this cluster ID up to this time were revoked. */
@@ -93,8 +96,14 @@ export function newestRevisionOf({
 }
 
 /** Returns the time of the oldest snapshot or change. */
-export function startMsOf({ snapshots, segments }: RevisionHistory): number {
+function startMsOf({ snapshots, segments }: RevisionHistory): number {
   return Math.min(snapshots[0]?.takenAtMs ?? Infinity, segments[0]?.lastSeenAtMs ?? Infinity);
+}
+
+/** Returns the time of the first snapshot, even if that snapshot has expired. */
+export function sinceMsOf(history: RevisionHistory): number {
+  const since = history.snapshots.find(isUsable)?.manifest.cluster.since;
+  return Math.min(startMsOf(history), since === undefined ? Infinity : Date.parse(since));
 }
 
 /** Returns the time of the newest snapshot or change. */
@@ -104,9 +113,9 @@ export function endMsOf({ snapshots, segments }: RevisionHistory): number {
 
 /** Returns a one-line description that distinguishes this history from others. */
 export function describeHistory(history: RevisionHistory): string {
-  const { id, folder, snapshots, clusterUids } = history;
+  const { id, folder, snapshots, clusterUids, parent } = history;
   const uid = clusterUids.at(-1) ?? undefined;
   const revisions = `revisions ${snapshots[0]?.revision ?? '?'} to ${newestRevisionOf(history)}`;
   const times = [startMsOf, endMsOf].map((msOf) => new Date(msOf(history)).toISOString()).join(' to ');
-  return `${id} (in ${folder}, ${revisions}, ${times}${uid === undefined ? '' : `, cluster UID ${uid}`})`;
+  return `${id} (in ${folder}, ${revisions}, ${times}${parent === undefined ? '' : `, restored from ${parent}`}${uid === undefined ? '' : `, cluster UID ${uid}`})`;
 }

@@ -16,7 +16,7 @@ import { manifestNameOf, readManifest } from './read-backup-manifest.ts';
 import type { SegmentDirectory } from './segment-names.ts';
 import { segmentPrefixOf } from './segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
-import { marksOf } from './takeover-marks.ts';
+import { type Marks, marksOf } from './takeover-marks.ts';
 
 export type Catalog = {
   readonly histories: readonly RevisionHistory[];
@@ -53,13 +53,9 @@ export async function readCatalog(
   const histories: RevisionHistory[] = [];
   const unfinished: Catalog['unfinished'][number][] = [];
   const listings = await listHistories(store, prefix, signal);
-  const marked = listings.filter(({ markNames }) => markNames.length > 0);
 
   for (const listing of listings) {
-    const { clusterId, folder } = listing;
-    const { markNames = [] } =
-      marked.find((each) => each.clusterId === clusterId && each.folder === folder) ?? {};
-    const marks = marksOf(clusterId, markNames);
+    const { clusterId } = listing;
     for (const { objects } of [...listing.snapshots.values()].filter((each) => !isComplete(each))) {
       unfinished.push(...objects.map((object) => ({ ...object, clusterId })));
     }
@@ -68,7 +64,8 @@ export async function readCatalog(
       readSnapshots(reader, listing, completeSnapshotsOf(listing)),
       Promise.all(listing.directories.map((kind) => foldSegments(reader, listing, kind, index?.after[kind]))),
     ]);
-    histories.push({ ...historyOf(listing, snapshots, index, folded), ...marks });
+    const history = historyOf(listing, snapshots, index, folded);
+    histories.push({ ...history, ...withRecordedMark(marksIn(listings, listing), history) });
   }
 
   const lastWriteMs = [
@@ -81,16 +78,18 @@ export async function readCatalog(
 /**
  * Reads the newest snapshots and segments of the newest history of a cluster ID, which is all that a backup needs. The
  * cost is small even without an index. `revision` is the cluster's, near which the newest segments are expected.
+ * Without it, no segments are read.
  * @throws StoreError
  */
 export async function readEndOfHistory(
   store: BackupStoreClient,
   prefix: string,
-  { clusterId, revision }: { readonly clusterId: EtcdId; readonly revision: bigint },
+  { clusterId, revision }: { readonly clusterId: EtcdId; readonly revision?: bigint },
   signal: AbortSignal,
 ): Promise<RevisionHistory | undefined> {
   const reader = { store, cache: new Map(), signal };
-  const listing = (await listHistories(store, prefix, signal))
+  const listings = await listHistories(store, prefix, signal);
+  const listing = listings
     .filter(
       (each) =>
         each.clusterId === clusterId && (each.directories.length > 0 || completeSnapshotsOf(each).length > 0),
@@ -107,6 +106,10 @@ export async function readEndOfHistory(
     listing,
     completeSnapshotsOf(listing).slice(-RECENT_SNAPSHOTS),
   );
+
+  if (revision === undefined) {
+    return { ...historyOf(listing, snapshots, index, []), isPartial: true };
+  }
 
   const foldEnd = async (kind: SegmentDirectory): Promise<Folded> => {
     const start = await foldSegments(reader, listing, kind, index?.after[kind], UNINDEXED_SEGMENTS_MAX);
@@ -127,7 +130,7 @@ export async function readEndOfHistory(
   };
 
   const folded = await Promise.all(listing.directories.map(foldEnd));
-  const history = historyOf(listing, snapshots, index, folded);
+  const history = { ...historyOf(listing, snapshots, index, folded), ...marksIn(listings, listing) };
   return folded.every(({ isComplete }) => isComplete) ? history : { ...history, isPartial: true };
 }
 
@@ -148,6 +151,21 @@ export async function readUnscheduledBackups(
     .filter(isUsable)
     .toSorted((a, b) => a.takenAtMs - b.takenAtMs)
     .map(({ manifest }) => manifest);
+}
+
+/** Marks are in the first history of a cluster ID. */
+function marksIn(listings: readonly Listing[], { clusterId, folder }: Listing): Marks {
+  return marksOf(
+    clusterId,
+    listings.find((each) => each.id === clusterId && each.folder === folder)?.markNames ?? [],
+  );
+}
+
+function withRecordedMark(marks: Marks, { clusterId: clusterID, snapshots }: RevisionHistory): Marks {
+  const { takeover } = snapshots.findLast(isUsable)?.manifest ?? {};
+  return takeover !== undefined && takeover.time > (marks.revokedUntil ?? '')
+    ? { takeover: { clusterID, ...takeover }, ...marks }
+    : marks;
 }
 
 function isManifest({ name }: StoredObject): boolean {
@@ -261,6 +279,7 @@ function historyOf(
   folded: readonly Folded[],
 ): RevisionHistory {
   const manifests = snapshots.filter(isUsable).map(({ manifest }) => manifest);
+  const recorded = manifests.flatMap(({ cluster }) => (cluster.replaces ? [cluster.replaces] : []));
   const hasSegments = directories.length > 0;
   const indexed = hasSegments ? (index?.runs ?? []) : [];
 
@@ -282,6 +301,8 @@ function historyOf(
       timeline > 1
         ? historyIdOf({ id: clusterId, timeline: timeline - 1 })
         : manifests.findLast(({ cluster }) => cluster.parent !== undefined)?.cluster.parent,
+    // A cluster that has adopted the volumes does not know their lineage.
+    replaces: recorded.findLast(({ length }) => length > 0) ?? recorded[0],
     isContinuous: hasSegments || manifests.some(({ continuous }) => continuous === true),
   };
 }

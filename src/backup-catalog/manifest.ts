@@ -10,6 +10,7 @@ import * as v from 'valibot';
 import { valueAt } from '../api/validation/value-at-field-path.ts';
 import { etcdIdSchema } from '../model/etcd-id-schema.ts';
 import { parseEtcdVersion } from '../model/etcd-version.ts';
+import { replacesSchema } from '../model/restore-progress-record.ts';
 import { parseJson } from '../runtime/parse-json.ts';
 
 /** The format that this release writes, and the newest format that it can read. */
@@ -47,11 +48,19 @@ export const manifestSchema = v.object({
     timeline: v.exactOptional(v.pipe(count, v.minValue(1))),
     /** The history that the data of this cluster ID was restored from. */
     parent: v.exactOptional(v.string()),
+    /** Empty for a new cluster and for a copy. Absent if the lineage is unknown, as in layouts 1 to 3. */
+    replaces: v.exactOptional(replacesSchema),
+    /** The time of the first snapshot of this history, which retention may have deleted. */
+    since: v.exactOptional(v.pipe(v.string(), v.isoTimestamp())),
   }),
   /** The name of the scheduled EtcdBackup that took this backup, or null for an on-demand backup. */
   schedule: v.nullable(v.string()),
   /** Set if the schedule also archives changes. */
   continuous: v.exactOptional(v.literal(true)),
+  /** Set for a snapshot with which an archive started. It is not a run of its schedule. */
+  isBase: v.exactOptional(v.literal(true)),
+  /** The takeover mark that was in effect, which can expire in a replica before this manifest does. */
+  takeover: v.exactOptional(v.object({ time: v.pipe(v.string(), v.isoTimestamp()), revision: count })),
   /** Why a backup without a schedule was taken. Manifests of layouts 1 and 2 do not record it. */
   purpose: v.exactOptional(v.picklist(PURPOSES)),
   /** The EtcdBackup that took a backup without a schedule. */
@@ -88,6 +97,17 @@ export const manifestSchema = v.object({
 });
 
 export type BackupManifest = Readonly<v.InferOutput<typeof manifestSchema>>;
+
+/** The spec and the Secrets of a snapshot's time. They can be large, so the catalog and the indexes leave them out. */
+export const documentsSchema = v.object({
+  /** When they were read from Kubernetes. */
+  time: v.pipe(v.string(), v.isoTimestamp()),
+  /** The bytes of each document; see `cluster-documents.ts`. */
+  spec: v.pipe(v.string(), v.base64()),
+  secrets: v.exactOptional(v.pipe(v.string(), v.base64())),
+});
+
+export type SnapshotDocuments = v.InferOutput<typeof documentsSchema>;
 
 /** A file with at least this many of the fields above is a manifest, even if it is damaged or of a newer format. */
 const OWN_FIELDS_MIN = 5;
@@ -133,7 +153,9 @@ export function parseManifest(text: string): BackupManifest | UnusableManifest {
 }
 
 /** Serializes a manifest, and adds the checksum that `parseManifest` verifies. */
-export function formatManifest(manifest: BackupManifest): string {
+export function formatManifest(
+  manifest: BackupManifest & { readonly documents?: SnapshotDocuments },
+): string {
   return `${JSON.stringify({ ...manifest, sha256: hashOf(manifest) }, null, 2)}\n`;
 }
 

@@ -1,9 +1,12 @@
 import { text as textOf } from 'node:stream/consumers';
+import * as v from 'valibot';
 import type { BackupStoreClient } from '../adapters/backup-store/backup-store.ts';
+import { valueAt } from '../api/validation/value-at-field-path.ts';
+import { parseJson } from '../runtime/parse-json.ts';
 import { BACKUP_EXTENSIONS, directoryOf, locateSnapshot, MANIFEST_EXTENSION } from './backup-names.ts';
 import { BackupDamagedError, BackupTooNewError, NoBackupError } from './catalog-errors.ts';
-import type { BackupManifest } from './manifest.ts';
-import { parseManifest } from './manifest.ts';
+import type { BackupManifest, SnapshotDocuments } from './manifest.ts';
+import { documentsSchema, parseManifest } from './manifest.ts';
 
 /** Reads the manifest called `name`. @throws NoBackupError, BackupDamagedError, BackupTooNewError, StoreError */
 export async function readManifest(
@@ -23,6 +26,22 @@ export async function readManifest(
     );
   }
   return located;
+}
+
+/** Returns undefined if the manifest has no documents, as those of the chart and of earlier releases. Throws like `readManifest`. */
+export async function readSnapshotDocuments(
+  store: BackupStoreClient,
+  manifest: BackupManifest,
+  signal: AbortSignal,
+): Promise<SnapshotDocuments | undefined> {
+  const name = manifestNameOf(manifest);
+  const text = await textOf(await store.read(name, signal));
+  const verified = parseManifest(text);
+  if ('invalid' in verified) {
+    throw errorOf(`${store.place}${name}`, verified);
+  }
+  const documents = valueAt(parseJson(text), 'documents');
+  return v.is(documentsSchema, documents) ? documents : undefined;
 }
 
 /** Two clusters can have snapshots with the same file name. Only the directory then tells them apart. */

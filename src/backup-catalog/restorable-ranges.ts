@@ -17,6 +17,8 @@ type Range = {
   readonly first: Point;
   readonly last: Point;
   readonly keyId: string | null;
+  /** The oldest snapshot. */
+  readonly start: UsableSnapshot;
   /** The newest snapshot from which the last revision can be reached. */
   readonly base: UsableSnapshot;
 };
@@ -58,7 +60,7 @@ function rangesOfKey(
       };
     } else {
       const end = chainOf(segments, first.revision).segments.at(-1);
-      ranges.push({ first, last: end === undefined ? first : pointOfSegment(end), keyId, base });
+      ranges.push({ first, last: end === undefined ? first : pointOfSegment(end), keyId, start: base, base });
     }
   }
   return ranges;

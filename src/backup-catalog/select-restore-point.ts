@@ -4,8 +4,9 @@
  */
 
 import type { RecordedSelection } from '../model/restore-progress-record.ts';
-import { lineagesOf } from './backup-history-lineage.ts';
+import { isSameCluster } from './backup-history-lineage.ts';
 import {
+  describeHistory,
   isUsable,
   keyIdOf,
   mayDecrypt,
@@ -60,7 +61,8 @@ export async function selectRestorePoint(
     return newestPointOf(histories, history, request, target.timeMs);
   }
   const revision = target.kind === 'revision' ? target.revision : await revisionAt(history, target.timeMs);
-  return { history, revision, routes: routesTo(history, revision, keyIds) };
+  const untilMs = target.kind === 'time' ? target.timeMs : Infinity;
+  return { history, revision, routes: routesTo(history, revision, keyIds, untilMs) };
 }
 
 /** Selects the point of a request that names no revision or time. Throws like `selectRestorePoint`. */
@@ -148,11 +150,16 @@ function newestPointOf(
     skipped &&
     `backup of ${describePoint(pointOfSnapshot(skipped))} is not selected by default, because ${whySkipped(skipped)}; to use it, restore revision ${skipped.revision} of backup history ${history.id}`;
   if (point === undefined) {
-    throw new PointMissingError(`the ${remark}`);
+    const requested = untilMs === Infinity ? '' : ` from before ${new Date(untilMs).toISOString()}`;
+    throw new PointMissingError(
+      remark
+        ? `the ${remark}`
+        : `there is no backup${requested} in backup history ${describeHistory(history)}`,
+    );
   }
 
   rejectTimeOfNextSnapshot(history, point, untilMs);
-  const routes = routesTo(history, point.revision, keyIds);
+  const routes = routesTo(history, point.revision, keyIds, untilMs);
   return { history, revision: point.revision, point, routes, remark: remark && `The newer ${remark}.` };
 }
 
@@ -182,8 +189,10 @@ function isSafetyBackup(
   if (purpose !== undefined || snapshot.schedule !== undefined || snapshot !== history.snapshots.at(-1)) {
     return purpose === 'Safety';
   }
-  const lineage = lineagesOf(histories).find((each) => each.includes(history)) ?? [];
-  return history.snapshots.length > 1 && lineage.some(({ generation }) => generation > history.generation);
+  const isRestored = histories.some(
+    (each) => isSameCluster(each, history) && each.generation > history.generation,
+  );
+  return history.snapshots.length > 1 && isRestored;
 }
 
 type Route = { readonly snapshot: UsableSnapshot; readonly segments: readonly Segment[] };
@@ -193,24 +202,34 @@ const ROUTES_MAX = 5;
 
 /**
  * Returns the routes to `revision`, shortest first. The later routes are fallbacks for a snapshot that is damaged, or
- * that contains more revisions than its name states.
+ * that contains more revisions than its name states. Snapshots from after `untilMs` come last, because they can have
+ * the same revision but a newer etcd version.
  * @throws BackupKeyError, PointMissingError, or the error that makes the nearest snapshot unusable
  */
-function routesTo(history: RevisionHistory, revision: bigint, keyIds: readonly string[]): readonly Route[] {
+function routesTo(
+  history: RevisionHistory,
+  revision: bigint,
+  keyIds: readonly string[],
+  untilMs = Infinity,
+): readonly Route[] {
   const earlier = history.snapshots.filter((each) => each.revision <= revision);
   const isOffered = rangesOf(history).some(
     ({ first, last }) => first.revision <= revision && revision <= last.revision,
   );
   const segments = history.segments.filter(({ keyId }) => mayDecrypt(keyIds, keyId));
-  const routes = earlier
-    .filter(isUsable)
-    .filter((snapshot) => mayDecrypt(keyIds, keyIdOf(snapshot)))
-    .slice(-ROUTES_MAX)
-    .toReversed()
+  const readable = earlier.filter(isUsable).filter((snapshot) => mayDecrypt(keyIds, keyIdOf(snapshot)));
+  const routes = [false, true]
+    .flatMap((isLater) =>
+      readable
+        .filter(({ takenAtMs }) => takenAtMs > untilMs === isLater)
+        .slice(-ROUTES_MAX)
+        .toReversed(),
+    )
     .flatMap((snapshot) => {
       const chain = chainOf(segments, BigInt(snapshot.revision), revision);
       return chain.reached === revision ? [{ snapshot, segments: chain.segments }] : [];
-    });
+    })
+    .slice(0, ROUTES_MAX);
   if (routes.length === 0 || !isOffered) {
     throw unreachableError(history, routes.length === 0 ? earlier.at(-1) : undefined, revision, keyIds);
   }

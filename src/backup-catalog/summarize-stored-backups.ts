@@ -1,7 +1,7 @@
 /** Summarizes a catalog for the status of an EtcdBackup and for `kubectl etcd backups`. */
 
 import type { StoredHistory, StoredPoint } from '../api/types/backup-catalog.ts';
-import { lineagesOf } from './backup-history-lineage.ts';
+import { byGeneration, Successions } from './backup-history-lineage.ts';
 import type { RevisionHistory } from './backup-revision-history.ts';
 import { endMsOf, isUsable, keyIdOf } from './backup-revision-history.ts';
 import type { Point } from './restorable-ranges.ts';
@@ -10,7 +10,7 @@ import type { PointRequest } from './select-restore-point.ts';
 import { selectLatest } from './select-restore-point.ts';
 
 /** Whose view a summary takes. Without `keyIds`, all keys count as available. */
-type Viewer = Partial<Pick<PointRequest, 'keyIds' | 'schedule'>>;
+type Viewer = Partial<Pick<PointRequest, 'keyIds' | 'schedule' | 'clusterUid'>>;
 
 /** Returns the histories, newest first, each with at most `entriesMax` ranges and gaps. */
 export function summarizeStoredBackups(
@@ -20,13 +20,19 @@ export function summarizeStoredBackups(
 ): readonly StoredHistory[] {
   const folders = Map.groupBy(histories, ({ folder }) => folder);
   const selectors = new Map([...folders].map(([folder, each]) => [folder, selectorOf(each, viewer)]));
-  return lineagesOf(histories)
+  const successions = new Successions(histories);
+  const clusters = Map.groupBy(histories, ({ folder, clusterUids }) => `${folder}${clusterUids.at(-1)}`);
+  return [...clusters.values()]
     .toSorted((a, b) => Math.max(...b.map(endMsOf)) - Math.max(...a.map(endMsOf)))
-    .flatMap((lineage) => lineage.toReversed())
-    .map((history) => ({
-      ...summarize(history, entriesMax),
-      ...selectors.get(history.folder)?.(history),
-    }));
+    .flatMap((ofCluster) => ofCluster.toSorted(byGeneration).toReversed())
+    .map((history) => {
+      const replacedBy = successions.successorOf(history)?.id;
+      return {
+        ...summarize(history, entriesMax),
+        ...(replacedBy === undefined ? {} : { replacedBy }),
+        ...selectors.get(history.folder)?.(history),
+      };
+    });
 }
 
 /** Asks the selection what a restore of the latest state gives, with and without the ID of a history. */

@@ -15,7 +15,7 @@ export function takeoverDirectoryOf(folder: string, clusterId: string): string {
   return `${folder}${clusterId}/takeover/`;
 }
 
-type Marks = {
+export type Marks = {
   /** The mark that is in effect. */
   readonly takeover?: Takeover;
   /** The marks up to this time are revoked. */
@@ -49,15 +49,23 @@ export async function findTakeover(
   return marksOf(clusterId, await Array.fromAsync(objects, ({ name }) => name)).takeover;
 }
 
-/** Writes a mark, or its revocation. `author` tells a person who reads the object where it came from. @throws StoreError */
+/** Writes a mark, or its revocation. `author` names the object that has caused it. @throws StoreError */
 export async function writeTakeover(
   store: BackupStoreClient,
   folder: string,
-  { clusterID, time, revision }: Omit<Takeover, 'revision'> & { readonly revision: number | 'revoked' },
+  {
+    clusterID,
+    time,
+    revision,
+    specDigest,
+  }: Omit<Takeover, 'revision'> & {
+    readonly revision: number | 'revoked';
+    readonly specDigest?: string | undefined;
+  },
   author: string,
   signal: AbortSignal,
 ): Promise<void> {
   const name = `${takeoverDirectoryOf(folder, clusterID)}${time.replaceAll(/[-:]/g, '')}-${revision}.json`;
-  const bytes = streamOf([Buffer.from(`${JSON.stringify({ format: 1, author })}\n`)]);
+  const bytes = streamOf([Buffer.from(`${JSON.stringify({ format: 1, author, specDigest })}\n`)]);
   await store.write(name, bytes, signal).catch(ignoring('STORE_OBJECT_EXISTS'));
 }

@@ -19,7 +19,11 @@ import { howToStop, membersToStop } from '../model/restore/members-to-stop.ts';
 import { planRestores } from '../model/restore/restore-state-machine.ts';
 import type { JobFacts, RestoreFacts } from '../model/restore/state-machine-types.ts';
 import type { RecordedSelection, Transaction } from '../model/restore-progress-record.ts';
-import type { ObservedCluster, ObservedRecord } from '../resources/read/observed-cluster.ts';
+import {
+  entriesForBackup,
+  type ObservedCluster,
+  type ObservedRecord,
+} from '../resources/read/observed-cluster.ts';
 import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
 import {
   type RestoreJobTarget,
@@ -222,14 +226,15 @@ export class RestoreDataServer {
     restore: RestoreValues,
     active: Transaction,
     maxLearners: number,
-    observed: Pick<ObservedCluster, 'pods'>,
+    observed: Pick<ObservedCluster, 'pods' | 'record'>,
   ): void {
     const { config, logger } = this.#context;
     const { signal } = this.#stop;
     this.#facts = DOWNLOADING;
     // The survivor's Pod has just been replaced, so DNS caches may still have its old address.
     const address = observed.pods.find(({ name }) => name === active.survivor?.name)?.podIP;
-    this.#serve(jobConfigOf(config, restore, active, { maxLearners, address }), signal).catch(
+    const clusterUid = entriesForBackup(observed.record)?.record.clusterUid;
+    this.#serve(jobConfigOf(config, restore, active, { maxLearners, address, clusterUid }), signal).catch(
       async (error: unknown) => {
         this.#attempts += 1;
         if (isPermanent(error) || this.#attempts >= ATTEMPTS_MAX) {
@@ -273,11 +278,19 @@ export class RestoreDataServer {
   }
 }
 
+type RestoredRelease = {
+  readonly maxLearners: number;
+  /** The address of the survivor. */
+  readonly address: string | undefined;
+  /** Undefined for a new release. */
+  readonly clusterUid: string | undefined;
+};
+
 function jobConfigOf(
   config: ChartConfig,
   restore: RestoreValues,
   active: Transaction,
-  { maxLearners, address }: { readonly maxLearners: number; readonly address: string | undefined },
+  { maxLearners, address, clusterUid }: RestoredRelease,
 ): RestoreJobConfig {
   const { name, namespace, backup, security, volumeSize } = config;
   const quotaBytes = Number(valueAt(config.options, 'quotaBackendBytes') ?? QUOTA_BYTES_DEFAULT);
@@ -293,16 +306,21 @@ function jobConfigOf(
     ...(backup === null ? { store: null, isEncrypted: false } : storeFieldsOf(backup)),
     pick:
       active.survivor === undefined
-        ? pickOf(config, restore)
+        ? pickOf(config, restore, clusterUid)
         : survivorPickOf(target, active.survivor.name, maxLearners, address && urlHostOf(address)),
     ...restoreInputsOf(target, active, { bumpsRevision: true, skipsHashCheck: false }),
+    selectWith: '--set restore.history=',
     targetFolder: folderOf(config),
     isSecure: security !== 'none',
     replaces: null,
   };
 }
 
-function pickOf(config: ChartConfig, { path, time, history }: RestoreValues): BackupPick {
+function pickOf(
+  config: ChartConfig,
+  { path, time, history }: RestoreValues,
+  clusterUid: string | undefined,
+): BackupPick {
   const selected = history === '' ? {} : { history };
   if (path !== '' && !path.endsWith('/')) {
     return { kind: 'named', name: path, ...selected };
@@ -313,7 +331,7 @@ function pickOf(config: ChartConfig, { path, time, history }: RestoreValues): Ba
     kind: 'newest',
     folder,
     ...selected,
-    ...(folder === own ? { schedule: config.name } : {}),
+    ...(folder === own ? { schedule: config.name, ...(clusterUid && { clusterUid }) } : {}),
     ...(time === '' ? {} : { untilMs: Date.parse(time) }),
   };
 }

@@ -5,7 +5,7 @@ import type { BackupStore } from '../api/types/backup-store.ts';
 import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
 import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
-import { parentOf } from '../model/restore-progress-record.ts';
+import { lineageOf } from '../model/restore-progress-record.ts';
 import { membersOf } from '../resources/backup/backup-job.ts';
 import type { BackupJobConfig } from '../resources/backup/backup-job-config.ts';
 import type { SecretSource } from '../resources/backup/credential-mount-paths.ts';
@@ -101,7 +101,6 @@ export async function takeChartBackup(
   }
 
   const { clusterUid: uid, generation, clusterId: id } = record;
-  const parent = parentOf(restores, id);
   const { maxBackups, maxAge, compression } = backup;
   const retention = {
     ...(maxBackups && { maxBackups }),
@@ -111,7 +110,7 @@ export async function takeChartBackup(
     ...storeFieldsOf(backup),
     compression,
     backup: { name, namespace, uid, generation: 1 },
-    cluster: { name, uid, generation, id, version, ...(parent === undefined ? {} : { parent }) },
+    cluster: { name, uid, generation, id, version, ...lineageOf(restores, id) },
     members: chartMembersOf(config),
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
     ...(kind === 'safety' ? { precedes: 'Restore' } : {}),

@@ -39,11 +39,27 @@ export const selectionSchema = v.object({
   revision: count,
 });
 
+/** The clusters that a cluster has replaced, directly or through others, oldest first. */
+export const replacesSchema = v.array(
+  v.object({
+    id: etcdIdSchema,
+    /** When that cluster was replaced. */
+    since: timestamp,
+    /** Set for a takeover, whose mark has the same time. Otherwise, a restore in place replaced the cluster. */
+    isTakeover: v.exactOptional(v.literal(true)),
+  }),
+);
+
+/** Each of these clusters also names its own predecessors, so the oldest entries are rarely needed. */
+export const REPLACES_MAX = 16;
+
 const preparedSchema = v.object({
   /** Absent if a Job of format 1 prepared the data. */
   clusterId: v.exactOptional(etcdIdSchema),
   /** The history in the store that the data was restored from. */
   parent: v.exactOptional(v.string()),
+  /** Set if the restore has taken over from other clusters. */
+  replaces: v.exactOptional(replacesSchema),
   /** The revision of the source. */
   revision: count,
   /** The first revision that clients see. */
@@ -105,11 +121,16 @@ const recordSchema = v.object({
   history: v.array(finishedSchema),
   /** Set if restores may have run that `history` does not list. */
   isHistoryIncomplete: v.exactOptional(v.literal(true)),
+  /** The origin of the data of the last committed restore. Earlier releases do not record it, and remove it. */
+  lineage: v.exactOptional(
+    v.object({ clusterId: etcdIdSchema, parent: v.exactOptional(v.string()), replaces: replacesSchema }),
+  ),
   /** The highest revision at which a generation of this cluster started. */
   revisionFloor: count,
 });
 
 export type RecordedSelection = Readonly<v.InferOutput<typeof selectionSchema>>;
+export type Replacement = v.InferOutput<typeof replacesSchema>[number];
 export type PreparedData = Readonly<v.InferOutput<typeof preparedSchema>>;
 export type Transaction = Readonly<v.InferOutput<typeof transactionSchema>>;
 export type FinishedRestore = Readonly<v.InferOutput<typeof finishedSchema>>;
@@ -138,10 +159,43 @@ export function isSameSelection(a: RecordedSelection, b: RecordedSelection): boo
   return a.history === b.history && a.revision === b.revision;
 }
 
-/** Returns the history that the data with this cluster ID was restored from. */
-export function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
-  const { active, history = [] } = restores ?? {};
-  return [...(active?.offered ?? []), ...history.map(({ data }) => data)].find(
-    (data) => data?.clusterId === clusterId,
-  )?.parent;
+/** What each backup records about the origin of its cluster. */
+export type Lineage = {
+  /** The history that the data was restored from. */
+  readonly parent?: string;
+  /** Absent if an earlier release ran the restore. */
+  readonly replaces?: Replacement[];
+};
+
+export function lineageOf(restores: RestoreRecord | undefined, clusterId: string): Lineage {
+  const { active, history = [], lineage } = restores ?? {};
+  if (lineage?.clusterId === clusterId) {
+    const { clusterId: _, ...recorded } = lineage;
+    return recorded;
+  }
+  // The seed commits a restore before this record says so.
+  const offered = active?.offered.find((data) => data.clusterId === clusterId);
+  if (restores !== undefined && active !== undefined && offered !== undefined) {
+    return lineageAfter(restores, active, offered);
+  }
+
+  const committed = history.filter(
+    ({ outcome, reason }) => outcome === 'Completed' || reason === 'NotServing',
+  );
+  if (lineage !== undefined || committed.length === 0) {
+    return { replaces: [] };
+  }
+  const { parent } = committed.find(({ data }) => data?.clusterId === clusterId)?.data ?? {};
+  return parent === undefined ? {} : { parent };
+}
+
+/** Returns the lineage of the cluster that starts on `data`. A new cluster replaces only what it has taken over. */
+export function lineageAfter(
+  { lineage }: RestoreRecord,
+  { from, since }: Transaction,
+  { parent, replaces: takenOver = [] }: PreparedData,
+): Lineage & Required<Pick<Lineage, 'replaces'>> {
+  const earlier = lineage !== undefined && lineage.clusterId === from?.clusterId ? lineage.replaces : [];
+  const replaces = from === undefined ? takenOver : [...earlier, { id: from.clusterId, since }];
+  return { ...(parent !== undefined && { parent }), replaces: replaces.slice(-REPLACES_MAX) };
 }

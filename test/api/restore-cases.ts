@@ -104,9 +104,9 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
     invalid: [{ ...PLAIN, clusterTemplate: {}, clusterOverrides: {} }],
     valid: [{ ...PLAIN, clusterTemplate: {} }],
   }),
-  ...casesOf<EtcdRestoreSpec>('dry-run-takes-nothing-over', {
-    invalid: [{ ...REHEARSAL, takeOver: true }],
-    valid: [{ ...REHEARSAL, takeOver: false }],
+  ...casesOf<EtcdRestoreSpec>('newest-of-a-name', {
+    invalid: [{ clusterName: 'demo', restoreType: 'Replace', survivor: 'Newest', newest: true }],
+    valid: [{ ...REHEARSAL, takeOver: true, newest: true }],
   }),
   ...casesOf<EtcdRestoreSpec>('options-of-a-rehearsal', {
     invalid: [

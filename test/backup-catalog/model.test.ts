@@ -63,8 +63,8 @@ class Model {
 
   constructor() {
     const { world } = this;
-    // About every fifteenth segment leads to an interim snapshot.
-    world.volumeBytesMin = 1_000_000;
+    // About every fifteenth revision leads to an interim snapshot.
+    world.volumeBytesMin = 8_000;
     world.store = {
       ...world.memory,
       write: (name, bytes, signal) => {
@@ -172,7 +172,7 @@ class Model {
 
   async #assertLatest(): Promise<void> {
     const { world } = this;
-    const pick = { schedule: 'nightly', clusterUid: world.cluster.uid };
+    const pick = { schedule: 'nightly', clusterUid: world.cluster.uid, ignoresPredecessor: true as const };
     const restored = await world.restore(pick).catch((error: unknown) => {
       // With wrong clocks, a replaced history can look as if it had been written to later.
       assert.ok(this.hasClockJumped && errorCode(error) === 'HISTORY_AMBIGUOUS', errorText(error));

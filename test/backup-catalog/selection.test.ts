@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
-import { predecessorOf } from '../../src/backup-catalog/backup-history-lineage.ts';
 import { estimateHighestRevision } from '../../src/backup-catalog/estimate-highest-revision.ts';
 import { formatManifest } from '../../src/backup-catalog/manifest.ts';
 import { manifestNameOf } from '../../src/backup-catalog/read-backup-manifest.ts';
@@ -202,21 +201,24 @@ describe('a store with the backups of two clusters with the same name', () => {
   it('rejects an ambiguous restore, lists both histories, and restores the selected history', async (t) => {
     const world = aWorld(t);
     await recreateCluster(world);
-    for (const pick of [
-      {},
-      { schedule: 'nightly' },
-      { untilMs: world.nowMs },
-      { archived: { history: 'b2', revision: 1 } },
-      { untilRevision: 2 },
-    ]) {
-      await assert.rejects(world.plan(pick), {
+    const assertAmbiguous = (pick: object) =>
+      assert.rejects(world.plan(pick), {
         code: 'HISTORY_AMBIGUOUS',
         message: /b2 \(.*uid-2\); a1 \(.*uid-1\)$/,
       });
+    await assertAmbiguous({ schedule: 'nightly', clusterUid: 'uid-2' });
+    await assertAmbiguous({ archived: { history: 'b2', revision: 1 } });
+    await assertAmbiguous({ clusterUid: 'uid-2', untilRevision: 2 });
+    assert.equal(await world.names(), 'precious', 'a cluster without a write is not a candidate');
+    assert.equal(await world.names({ untilMs: world.nowMs - 4_000 }), 'precious');
+    assert.equal(await world.names({ clusterUid: 'uid-2', ignoresPredecessor: true }), '');
+
+    await world.put('new');
+    await world.backUp();
+    for (const pick of [{}, { untilMs: world.nowMs }, { untilRevision: 2 }]) {
+      await assertAmbiguous(pick);
     }
     assert.equal(await world.names({ history: 'A1' }), 'precious');
-    assert.equal(await world.names({ untilMs: world.nowMs - 4_000 }), 'precious');
-    assert.equal(await world.names({ clusterUid: 'uid-2' }), '');
     await assert.rejects(world.plan({ history: 'cc' }), {
       code: 'BACKUP_MISSING',
       message: /it holds b2 .*a1/,
@@ -226,21 +228,23 @@ describe('a store with the backups of two clusters with the same name', () => {
   it('reports the predecessor until the cluster is restored from it', async (t) => {
     const world = aWorld(t);
     await recreateCluster(world);
-    assert.equal(predecessorOf(await world.histories(), world.cluster)?.id, 'a1');
+    assert.equal(await world.predecessor(world.cluster), 'a1');
     [world.etcd, world.cluster] = [
-      new ModelEtcd('c3', 1_000n, { precious: 'x' }),
+      new ModelEtcd('c3', 2_000_000_000n, { precious: 'x' }),
       { uid: 'uid-2', generation: 2, parent: 'a1' },
     ];
-    assert.equal(predecessorOf(await world.histories(), world.cluster), undefined);
+    assert.equal(await world.predecessor(world.cluster), undefined);
     await world.backUp();
-    assert.equal((await world.plan()).history.id, 'c3');
-    assert.equal(predecessorOf(await world.histories(), { uid: 'uid-2' }), undefined);
+    assert.equal((await world.plan({ clusterUid: 'uid-2' })).history.id, 'c3');
+    assert.equal(await world.names({ clusterUid: 'uid-2', untilRevision: 2 }), 'precious');
+    await assert.rejects(world.plan(), { code: 'HISTORY_AMBIGUOUS' }, 'the store cannot tell it from a copy');
+    assert.equal(await world.predecessor({ uid: 'uid-2' }), undefined);
   });
 
   it('has no predecessor for a cluster that adopted the volumes of the first', async (t) => {
     const world = aWorld(t);
     await world.backUp();
-    assert.equal(predecessorOf(await world.histories(), { uid: 'uid-2', clusterId: 'a1' }), undefined);
+    assert.equal(await world.predecessor({ uid: 'uid-2', clusterId: 'a1' }), undefined);
   });
 });
 

@@ -1,7 +1,6 @@
 /** What a restore selects after a failover, while the old cluster keeps writing to the same directory. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { predecessorOf } from '../../src/backup-catalog/backup-history-lineage.ts';
 import { findTakeover, writeTakeover } from '../../src/backup-catalog/takeover-marks.ts';
 import { inspectBackup } from '../../src/jobs/restore/inspect-backup.ts';
 import { timestampOf } from '../../src/runtime/timestamp.ts';
@@ -33,7 +32,7 @@ it('a returning cluster does not hide its successor, until the mark is revoked',
   await backUp(world, 'a1');
   assert.equal(await world.names(), 'b2');
   assert.equal(await world.names({ history: 'a1' }), 'a1');
-  assert.equal(predecessorOf(await world.histories(), { uid: 'uid-a1' }), undefined);
+  assert.equal(await world.predecessor({ uid: 'uid-a1' }), undefined);
   assert.deepEqual(await findTakeover(world.store, FOLDER, 'a1', NEVER), takeover);
   assert.equal(await findTakeover(world.store, FOLDER, 'b2', NEVER), undefined);
 
@@ -49,7 +48,7 @@ it('selects the cluster after a failback, although the backups in between are in
   await mark(world, 'a1');
   await backUp(world, 'c3', 'b2');
   assert.equal(await world.names(), 'c3');
-  assert.equal(predecessorOf(await world.histories(), { uid: 'uid-c3', parent: 'b2' }), undefined);
+  assert.equal(await world.predecessor({ uid: 'uid-c3', parent: 'b2' }), undefined);
 });
 
 it('neither an empty cluster nor an earlier copy hides a cluster that was taken over', async () => {

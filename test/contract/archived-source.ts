@@ -73,8 +73,8 @@ export async function aSource(
         (await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value), lease })).header.revision,
       ),
     grant: async (TTL: number, ID = '0') => (await client.leaseClient.leaseGrant({ TTL, ID })).ID,
-    archive: async (options = {}) => {
-      const archive = startTestArchive(clients, url, { ...target, ...options }, signal);
+    archive: async (options = {}, clock = systemClock) => {
+      const archive = startTestArchive(clients, url, { ...target, ...options }, signal, clock);
       await archive.follows;
       return archive;
     },

@@ -12,7 +12,7 @@ import { aKey } from '../jobs/support/backup-world.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { restoredData } from './lone-member.ts';
 
-for (const commit of ['c71bb81', 'd8f18d8e']) {
+for (const commit of ['c71bb81', 'd8f18d8e', '1c216ef3']) {
   for (const version of TRIED_ETCD_VERSIONS) {
     it(`restores a store of ${commit} into etcd ${version}, to a revision, a time and its end`, async (t) => {
       const folder = join(import.meta.dirname, 'earlier-stores', commit);

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { describe, it } from 'node:test';
 import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-api.ts';
 import { revisionIn } from '../../src/adapters/etcd/etcdutl.ts';
@@ -11,11 +12,18 @@ import { encodeChange } from '../../src/jobs/backup-format/change-segment-codec.
 import { writeSegment } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { readChanges } from '../../src/jobs/continuous-backup/read-stored-changes.ts';
 import { verdictOf } from '../../src/jobs/verify/run-restore-test.ts';
+import { type Clock, systemClock } from '../../src/runtime/clock.ts';
 import { inChunks } from '../jobs/byte-fixtures.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aSource, dump, leasesOf } from './archived-source.ts';
 
 const MEBIBYTE = 1024 ** 2;
+
+const STOPPED_CLOCK: Clock = {
+  ...systemClock,
+  nowMs: () => 0,
+  pause: async (ms, signal) => void (ms > 0 && !signal.aborted && (await once(signal, 'abort'))),
+};
 
 for (const version of TRIED_ETCD_VERSIONS) {
   describe(`etcd ${version}`, () => {
@@ -134,7 +142,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
       ];
       await source.put('kept', 'x', inSnapshot);
       await source.put('ends', 'x', endsLater);
-      const archive = await source.archive();
+      // The archive stores a segment without its leases if etcd is slow, so its clock must stand still.
+      const archive = await source.archive({ maxLagMs: 0 }, STOPPED_CLOCK);
       for (let count = 0; count < 30; count++) {
         const id = await source.grant(3_600);
         await source.put('lock', 'x', id);

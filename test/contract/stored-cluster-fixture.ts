@@ -11,6 +11,7 @@ import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import type { BackupManifest } from '../../src/backup-catalog/manifest.ts';
 import type { BackupKey } from '../../src/jobs/backup-format/encryption.ts';
 import { runContinuousBackupLoop } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
 export const STORED_CLUSTER = { namespace: 'team', name: 'demo' };
@@ -74,7 +75,13 @@ export async function storeCluster(
 }
 
 /** Starts archiving the member at `url`. */
-export function startTestArchive(clients: Clients, url: string, target: ArchiveTarget, signal: AbortSignal) {
+export function startTestArchive(
+  clients: Clients,
+  url: string,
+  target: ArchiveTarget,
+  signal: AbortSignal,
+  clock = systemClock,
+) {
   const stop = new AbortController();
   const follows = Promise.withResolvers<void>();
   let last = 0n;
@@ -96,6 +103,7 @@ export function startTestArchive(clients: Clients, url: string, target: ArchiveT
     },
     { ...STORED_CLUSTER, uid: null, generation: 1, schedule: 'nightly' },
     AbortSignal.any([stop.signal, signal]),
+    { clock, random: Math.random, wallMs: Date.now },
   );
   return {
     follows: follows.promise,

@@ -141,11 +141,3 @@ e2eTest(
     assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
   },
 );
-
-e2eTest('a re-created EtcdBackup still restores its first result', { minutes: 8 }, async (testbed) => {
-  const cluster = await createBackedUpCluster(testbed, { size: 1 });
-  await cluster.space.kubectl.must(['delete', 'etcdbackup', 'good', '--cascade=foreground'], DELETION);
-  assert.equal((await backUp(cluster, 'good')).conditions?.[0]?.reason, 'AlreadyRan');
-  await restore(cluster.space, 'back', REPLACE);
-  assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
-});

@@ -46,7 +46,7 @@ async function restoreWith(
   const document = { format: 1, secrets: Object.fromEntries(ids.map(entryOf)) };
   const sealed = await buffer(encryptStream(streamOf([Buffer.from(JSON.stringify(document))]), KEY));
   await driver.setStatus('EtcdRestore', 'one', {
-    backup: { clusterSpec, encryptedSecrets: sealed.toString('base64') },
+    backup: { clusterSpec, dataAgeSeconds: 1, encryptedSecrets: sealed.toString('base64') },
   });
   return {
     driver,
@@ -101,6 +101,11 @@ it('waits while a Secret has other values than the backup, and never changes it'
   await removeSecret('existing');
   await driver.until(API, 'etcdclusters', 'copy');
   assert.equal(valueAt(await secret('existing'), 'data.password'), btoa('of secret/existing'));
+});
+
+it('fails a rehearsal if a takeover would lack the spec', async (t) => {
+  const { untilPhase } = await restoreWith(t, { dryRun: true }, undefined);
+  assert.match(await untilPhase('Failed'), /^SpecInvalid: No spec is stored/);
 });
 
 it('does not take over with the default spec', async (t) => {

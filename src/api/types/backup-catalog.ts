@@ -27,10 +27,14 @@ export interface BackupCatalog {
    */
   readonly lastBackupTime?: string;
   /**
-   * If the backup store has backups of another cluster with the same name, the ID of that cluster's newest backup
-   * history. Not set if this cluster was restored from those backups.
+   * If the backup store has backups of an earlier cluster with the same name, the ID of that cluster's newest backup
+   * history. Not set if this cluster was restored from the backups of another cluster.
    */
   readonly predecessor?: string;
+  /** The newest backup histories of further earlier clusters with the same name. */
+  readonly otherPredecessors?: readonly string[];
+  /** Why a restore of the newest backups of this cluster would fail. */
+  readonly restoreError?: string;
   /** Why expired backups could not be deleted. */
   readonly retentionError?: string;
   /**
@@ -58,6 +62,8 @@ export interface StoredHistory {
   readonly clusterUID?: string;
   /** The ID of the preceding backup history, if this history began with a restore or a volume rollback. */
   readonly parent?: string;
+  /** The ID of the newest backup history that has replaced this one through a restore in place, a takeover or a rollback. */
+  readonly replacedBy?: string;
   /**
    * When a restore with `takeOver` replaced the cluster of this backup history.
    * @dateTime
@@ -144,4 +150,17 @@ export interface Takeover {
    * @format int64
    */
   readonly revision: number;
+}
+
+/** A cluster that another cluster has replaced. */
+export interface ReplacedCluster {
+  /** The cluster ID of the replaced cluster, in hexadecimal. */
+  readonly id: string;
+  /**
+   * When the cluster was replaced.
+   * @dateTime
+   */
+  readonly since: string;
+  /** Whether a takeover replaced the cluster, instead of a restore in place. */
+  readonly isTakeover?: boolean;
 }

@@ -1,6 +1,6 @@
 /** The EtcdBackup kind of etcd.etcd.io/v1alpha1. See etcd-cluster.ts for how these types are used. */
 
-import type { BackupCatalog, Takeover } from './backup-catalog.ts';
+import type { BackupCatalog, StoredPoint, Takeover } from './backup-catalog.ts';
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName } from './etcd-cluster.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
@@ -223,6 +223,11 @@ export interface EtcdBackupStatus {
   readonly sha256?: string;
   /** The location of the stored backup. */
   readonly storagePath?: string;
+  /**
+   * The newest three backups that earlier EtcdBackups of this name have stored, newest first. If this field is set, a
+   * restore of this EtcdBackup needs `spec.newest`.
+   */
+  readonly earlierBackups?: readonly EarlierBackup[];
   /** The version of the etcd member that the snapshot was taken from. */
   readonly etcdVersion?: string;
   /**
@@ -270,6 +275,12 @@ export interface EtcdBackupStatus {
   readonly storedSpec?: StoredSpecStatus;
   /** The takeover mark that a Pod of this schedule has found in the backup store. */
   readonly takeover?: Takeover;
+}
+
+/** A backup that an earlier EtcdBackup of the same name has stored. */
+export interface EarlierBackup extends StoredPoint {
+  /** The location of the stored backup. */
+  readonly storagePath: string;
 }
 
 /** The result of storing the cluster's spec and Secrets with the backups. */

@@ -1,5 +1,6 @@
 /** The EtcdRestore kind of etcd.etcd.io/v1alpha1. See etcd-cluster.ts for how these types are used. */
 
+import type { ReplacedCluster } from './backup-catalog.ts';
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName, EtcdClusterSpec } from './etcd-cluster.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
@@ -94,7 +95,7 @@ export interface EtcdRestoreSpec {
   /**
    * Declares that the new cluster replaces the cluster that was backed up. Once the data is verified, the restore
    * writes a takeover mark to the backup store, and the old cluster then reports the condition `Superseded`. Requires
-   * `restoreType: New`, and write access to the backup store.
+   * `restoreType: New`, and write access to the backup store. With `dryRun`, the restore only checks that access.
    * @assumed false
    */
   readonly takeOver?: boolean;
@@ -110,6 +111,12 @@ export interface EtcdRestoreSpec {
    * match, for example after a cluster was re-created with the same name.
    */
   readonly history?: HistoryID;
+  /**
+   * If EtcdBackups with the name in `backupName` have stored several backups, restores the newest one. Without this
+   * field, such a restore fails and lists the backups. Set it if a pipeline re-creates a one-time EtcdBackup.
+   * @assumed false
+   */
+  readonly newest?: boolean;
   /**
    * The ServiceAccount of the restore Pod, for example a ServiceAccount with cloud permissions for the backup store.
    * @assumed the ServiceAccount of the EtcdBackup in `backupName`, or one that the operator creates
@@ -226,6 +233,8 @@ export interface RestoredData {
   readonly clusterID?: string;
   /** The ID of the backup history that the data was restored from. */
   readonly history?: string;
+  /** The clusters that a restore with `takeOver` has replaced, directly or through others. */
+  readonly replaces?: readonly ReplacedCluster[];
   /**
    * The revision of the backup or surviving member that the data was restored from.
    * @format int64
@@ -267,7 +276,7 @@ export interface RestoreJobReport {
 
 /** What a restore into a new cluster has read from the backup store before it creates the cluster. */
 export interface InspectedBackup {
-  /** The spec that is stored with the backup. */
+  /** The spec of the cluster at the restored point, with the etcd version that ran then. */
   readonly clusterSpec?: PassThrough;
   /** The Secrets that are stored with the backup, still encrypted with the backup key. Set only with `restoreSecrets`. */
   readonly encryptedSecrets?: string;

@@ -103,11 +103,11 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
       'clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the stored spec completely: remove one of them',
   },
   {
-    name: 'dry-run-takes-nothing-over',
+    name: 'newest-of-a-name',
     field: 'spec',
-    cel: `!${celIsTrue('dryRun')} || !${celIsTrue('takeOver')}`,
-    isSatisfied: ({ spec }) => !(spec.dryRun && spec.takeOver),
-    message: 'a dry run creates no cluster that could take over: remove dryRun or takeOver',
+    cel: `!${celIsTrue('newest')} || has(self.backupName)`,
+    isSatisfied: ({ spec }) => !spec.newest || spec.backupName !== undefined,
+    message: 'newest selects among the backups with the name in backupName: remove newest, or set backupName',
   },
   {
     name: 'options-of-a-rehearsal',

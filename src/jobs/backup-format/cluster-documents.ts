@@ -1,11 +1,14 @@
 /**
- * Stores the spec and the Secrets of an EtcdCluster next to its backups. Each is a series of numbered documents, to
- * which a writer adds only if the content has changed. Writers with different keys share a series.
+ * Stores the spec and the Secrets of an EtcdCluster with its backups. Each manifest has the documents of its own time.
+ * The changes between snapshots are a series of documents, which writers with different keys share. The number of such
+ * a document is its time in seconds, or a small count if an earlier release stored it.
  */
 
 import { buffer } from 'node:stream/consumers';
 import * as v from 'valibot';
 import { BackupDamagedError, BackupTooNewError, ignoring } from '../../backup-catalog/catalog-errors.ts';
+import type { BackupManifest, SnapshotDocuments } from '../../backup-catalog/manifest.ts';
+import { readSnapshotDocuments } from '../../backup-catalog/read-backup-manifest.ts';
 import { observeStream, streamOf } from '../../runtime/byte-stream.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import type { KeyedStore } from './encryption.ts';
@@ -53,13 +56,14 @@ export async function storeDocument<K extends Kind>(
   kind: K,
   update: (before: Content<K> | undefined) => Content<K>,
   signal: AbortSignal,
+  nowMs = Date.now(),
 ): Promise<Content<K>> {
   const { store, key } = place;
   const all = await listDocuments(place, kind, signal);
   const own = all.filter(({ keyId }) => keyId === key?.id);
   const newest = await readDocument(place, kind, signal).catch((error: unknown) => {
-    // A new document replaces a damaged one.
-    if (!errorCode(error)?.startsWith('BACKUP_')) {
+    // A new document replaces one that is damaged, or that a lifecycle rule has moved or deleted.
+    if (!/^(BACKUP_|STORE_OBJECT_(ARCHIVED|MISSING))/.test(errorCode(error) ?? '')) {
       throw error;
     }
   });
@@ -69,16 +73,10 @@ export async function storeDocument<K extends Kind>(
     return content;
   }
 
-  const bytes = Buffer.from(JSON.stringify({ format: FORMAT, [kind]: content }));
-  if (bytes.length > BYTES_MAX - ENCRYPTION_BYTES_MAX) {
-    throw new Error(
-      `the ${kind} of the cluster would take ${bytes.length} bytes, which is too large to store`,
-    );
-  }
-  const stem = `${directoryOf(place, kind)}${String((all.at(-1)?.number ?? 0) + 1).padStart(10, '0')}`;
-  const written = key
-    ? store.write(`${stem}-${key.id}.json.enc`, encryptStream(streamOf([bytes]), key.bytes), signal)
-    : store.write(`${stem}.json`, streamOf([bytes]), signal);
+  const number = Math.max(Math.floor(nowMs / 1_000), (all.at(-1)?.number ?? 0) + 1);
+  const stem = `${directoryOf(place, kind)}${String(number).padStart(10, '0')}`;
+  const name = key ? `${stem}-${key.id}.json.enc` : `${stem}.json`;
+  const written = store.write(name, streamOf([await sealDocument(kind, content, key)]), signal);
   // The archive and a backup Job can notice the same change.
   await written.catch(ignoring('STORE_OBJECT_EXISTS'));
 
@@ -89,16 +87,79 @@ export async function storeDocument<K extends Kind>(
   return content;
 }
 
+/** Returns the bytes of a document. @throws Error if it is too large */
+export async function sealDocument<K extends Kind>(
+  kind: K,
+  content: Content<K>,
+  key: BackupKey | undefined,
+): Promise<Buffer> {
+  const bytes = Buffer.from(JSON.stringify({ format: FORMAT, [kind]: content }));
+  if (bytes.length > BYTES_MAX - ENCRYPTION_BYTES_MAX) {
+    throw new Error(
+      `the ${kind} of the cluster would take ${bytes.length} bytes, which is too large to store`,
+    );
+  }
+  return key ? buffer(encryptStream(streamOf([bytes]), key.bytes)) : bytes;
+}
+
+/** Returns the documents for a manifest. */
+export async function snapshotDocumentsOf(
+  { spec, secrets }: { readonly spec: Content<'spec'>; readonly secrets: Content<'secrets'> | undefined },
+  key: BackupKey | undefined,
+  nowMs: number,
+): Promise<SnapshotDocuments> {
+  return {
+    time: new Date(nowMs).toISOString(),
+    spec: (await sealDocument('spec', spec, key)).toString('base64'),
+    ...(secrets && { secrets: (await sealDocument('secrets', secrets, key)).toString('base64') }),
+  };
+}
+
 /**
- * Reads the newest document. A reader that has a key ignores unencrypted documents, because any writer of the store
- * could have added those.
+ * Reads the document that is stored with a snapshot, and the last change between that snapshot and `untilMs`. Needs no
+ * object that is older than the snapshot, unless an earlier release took the snapshot. Throws like `readDocument`.
+ */
+export async function readDocumentsSince<K extends Kind>(
+  place: DocumentPlace,
+  kind: K,
+  { manifest, untilMs }: { readonly manifest: BackupManifest; readonly untilMs: number },
+  signal: AbortSignal,
+): Promise<{ readonly own: Content<K> | undefined; readonly later: Content<K> | undefined }> {
+  const { store, key } = place;
+  const isTrusted = (manifest.encryption === null) === (key === undefined);
+  const documents = isTrusted ? await readSnapshotDocuments(store, manifest, signal) : undefined;
+  const text = documents?.[kind];
+  if (documents === undefined || text === undefined) {
+    const stored =
+      (await readDocument(place, kind, signal, [0, untilMs])) ?? (await readDocument(place, kind, signal));
+    return { own: stored?.content, later: undefined };
+  }
+
+  const title = `the ${kind} of ${store.place}${manifest.stored.name}`;
+  const sinceMs = Math.floor(Date.parse(documents.time) / 1_000) * 1_000;
+  return {
+    own: await openDocument(kind, Buffer.from(text, 'base64'), key, title),
+    later: (await readDocument(place, kind, signal, [sinceMs, untilMs]))?.content,
+  };
+}
+
+/**
+ * Reads the newest document of the series within a period. A reader that has a key ignores unencrypted documents,
+ * because any writer of the store could have added those.
  * @throws StoreError, BackupDamagedError, BackupTooNewError, DecryptionError
  */
-export async function readDocument<K extends Kind>(place: DocumentPlace, kind: K, signal: AbortSignal) {
+export async function readDocument<K extends Kind>(
+  place: DocumentPlace,
+  kind: K,
+  signal: AbortSignal,
+  [sinceMs, untilMs] = [0, Infinity],
+) {
   const { store, key } = place;
   const keyIds: readonly (string | undefined)[] = key === undefined ? [undefined] : keyIdsOf(key);
   const { name } =
-    (await listDocuments(place, kind, signal)).findLast(({ keyId }) => keyIds.includes(keyId)) ?? {};
+    (await listDocuments(place, kind, signal)).findLast(
+      ({ keyId, number }) => keyIds.includes(keyId) && sinceMs <= number * 1_000 && number * 1_000 <= untilMs,
+    ) ?? {};
   if (name === undefined) {
     return undefined;
   }
@@ -112,7 +173,7 @@ export async function readDocument<K extends Kind>(place: DocumentPlace, kind: K
       }
     }),
   );
-  return { name, stored, content: await openDocument(kind, stored, key, title) };
+  return { name, content: await openDocument(kind, stored, key, title) };
 }
 
 /** Decrypts and parses a document. @throws BackupDamagedError, BackupTooNewError, DecryptionError */

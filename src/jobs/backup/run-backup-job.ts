@@ -34,7 +34,7 @@ import { type JobEnvironment, openJobStatus } from '../job-runtime/status-writer
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
 import { ClusterSync } from './sync-cluster-with-store.ts';
-import { takeCatalogedBackup } from './take-backup.ts';
+import { type TakeBackupDeps, takeCatalogedBackup } from './take-backup.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(
@@ -42,7 +42,7 @@ export async function runBackupJob(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
+  let config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   const run = await beginRun(status.api, config, environment[JOB_VARIABLE] ?? '', signal);
   const writer = status.writerOf(run, STATUS_OWNERS.backup);
@@ -54,25 +54,24 @@ export async function runBackupJob(
   try {
     opened = cleanUps.use(await openJobStore(config));
     const { store } = opened;
-    const specError = await new ClusterSync({ ...opened, status, config, logger, signal }).runOnce();
+    const syncOf = () => new ClusterSync({ ...opened, status, config, logger, signal });
+    config = { ...config, cluster: await syncOf().currentCluster() };
+    const sync = syncOf();
+    const specError = await sync.runOnce();
     // A schedule reports the error and still stores the data. A single backup must not complete without its Secrets.
     if (specError !== undefined && config.includesSecrets && config.schedule === null) {
       throw new Error(`failed to store the Secrets of the cluster: ${specError}`);
     }
 
-    const earlier = await findEarlierResult(store, config, Date.now(), signal);
+    const earlier = await findNamesakes(store, config, Date.now(), signal);
     const onProgress = (member: string, bytes: number): void =>
       writer.writeProgress(() => runningStatus(start, member, bytes), signal);
-    const manifest = await backUp(
-      config,
-      { ...opened, onProgress, isUnnamed: earlier !== undefined },
-      signal,
-    );
+    const manifest = await backUp(config, { ...opened, onProgress, documents: sync.documents }, signal);
 
     logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
     const result = completedStatus(start, manifest, store.place, Date.now());
     await writer.writeResult(
-      earlier === undefined ? result : repeatedStatus(start, earlier, store.place, result),
+      earlier.length === 0 ? result : repeatedStatus(start, earlier, store.place, result),
       signal,
     );
   } catch (error) {
@@ -94,32 +93,31 @@ export async function runBackupJob(
 }
 
 /**
- * Returns the first backup that an earlier EtcdBackup of this name stored. Velero and Argo CD re-create objects without
- * their status, and the name must keep meaning the same data. After its `ttl`, a name is free again.
+ * Returns the backups that earlier EtcdBackups of this name stored, newest first. A pipeline re-creates an object to
+ * get a new backup, but Velero does so and means the old one. After its `ttl`, a name is free again.
  */
-export async function findEarlierResult(
+export async function findNamesakes(
   store: BackupStoreClient,
   config: BackupJobConfig,
   nowMs: number,
   signal: AbortSignal,
-): Promise<BackupManifest | undefined> {
+): Promise<readonly BackupManifest[]> {
   const { backup, schedule, ttlMs = Infinity } = config;
   const stored = schedule === null ? await readUnscheduledBackups(store, backupFolderOf(config), signal) : [];
-  const first = stored.find(
+  return stored.toReversed().filter(
     ({ purpose, takenBy, takenAt, cluster }) =>
       purpose !== 'Interim' &&
       takenBy?.name === backup.name &&
+      takenBy.uid !== backup.uid &&
       nowMs - Date.parse(takenAt) < ttlMs &&
       // The operator reuses its names for a later cluster.
       (config.precedes === undefined || cluster.id === config.cluster.id),
   );
-  return first?.takenBy?.uid === backup.uid ? undefined : first;
 }
 
 type BackUpDeps = KeyedStore & {
   readonly onProgress?: (member: string, bytes: number) => void;
-  /** Set if the name of the EtcdBackup stays with an earlier backup. */
-  readonly isUnnamed?: boolean;
+  readonly documents?: TakeBackupDeps['documents'];
 };
 
 /** Takes one backup, and adds it to the catalog in the store. */
@@ -128,7 +126,7 @@ export async function backUp(
   deps: BackUpDeps,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const { store, key, onProgress } = deps;
+  const { store, key, onProgress, documents } = deps;
   const { backup, schedule } = config;
   using cluster = await connectToEtcdCluster(config);
   let member = '';
@@ -138,6 +136,7 @@ export async function backUp(
       ...cluster,
       store,
       key,
+      documents,
       nowMs: Date.now,
       compression: config.compression ? 'zstd' : 'none',
       onMember: ({ status }) => {
@@ -152,7 +151,7 @@ export async function backUp(
       schedule: schedule === null ? null : backup.name,
       isContinuous: schedule?.maxLagMs !== undefined,
       purpose: config.precedes === 'Restore' ? 'Safety' : 'OnDemand',
-      ...(deps.isUnnamed ? {} : { takenBy: { name: backup.name, uid: backup.uid } }),
+      takenBy: { name: backup.name, uid: backup.uid },
     },
     signal,
   );
@@ -281,16 +280,24 @@ export function completedStatus(
   };
 }
 
-/** Returns the status of a re-created EtcdBackup, which keeps its earlier result. `current` is that of the new backup. */
+const EARLIER_BACKUPS_MAX = 3;
+
+/** Adds to `current`, the status of a new backup, that its name also means the `earlier` backups. */
 export function repeatedStatus(
   start: RunStart,
-  earlier: BackupManifest,
+  earlier: readonly BackupManifest[],
   location: string,
   current: EtcdBackupStatus,
 ): EtcdBackupStatus {
-  const message = `An EtcdBackup of this name already stored revision ${earlier.etcd.revision} at ${earlier.takenAt}, so this object and its restores refer to that backup. The current data was stored separately as ${current.storagePath}. To refer to new data, create an EtcdBackup with a new name.`;
+  const earlierBackups = earlier.slice(0, EARLIER_BACKUPS_MAX).map(({ stored, etcd, takenAt }) => ({
+    storagePath: `${location}${stored.name}`,
+    revision: etcd.revision,
+    time: takenAt,
+  }));
+  const message = `The backup was stored as ${current.storagePath}. Earlier EtcdBackups of this name have stored other backups, most recently at ${earlier[0]?.takenAt}, so a restore by this name needs spec.newest (--newest of kubectl etcd restore).`;
   return {
-    ...completedStatus(start, earlier, location, Date.parse(earlier.takenAt)),
+    ...current,
+    earlierBackups,
     conditions: [readyCondition('True', 'AlreadyRan', message, start, current.completionTime)],
   };
 }

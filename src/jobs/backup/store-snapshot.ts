@@ -7,7 +7,12 @@ import type { BackupStoreClient } from '../../adapters/backup-store/backup-store
 import { StoreError, type StoreErrorCode } from '../../adapters/backup-store/store-error.ts';
 import { SnapshotRevisionScanner } from '../../adapters/etcd/snapshot-revision.ts';
 import { ignoring } from '../../backup-catalog/catalog-errors.ts';
-import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../backup-catalog/manifest.ts';
+import {
+  BACKUP_FORMAT,
+  type BackupManifest,
+  formatManifest,
+  type SnapshotDocuments,
+} from '../../backup-catalog/manifest.ts';
 import { type ByteStream, observeStream, type StreamDigest, streamOf } from '../../runtime/byte-stream.ts';
 import { compressStream } from '../backup-format/compression.ts';
 import { cipherOf, encryptStream, type KeyedStore } from '../backup-format/encryption.ts';
@@ -16,8 +21,8 @@ import { measureStream, verifySnapshotStream } from '../backup-format/stream-che
 /** The manifest fields that are known before the first byte of the snapshot arrives. */
 export type SnapshotOrigin = Pick<
   BackupManifest,
-  'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'purpose' | 'takenBy' | 'etcd'
->;
+  'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'isBase' | 'takeover' | 'purpose' | 'takenBy' | 'etcd'
+> & { readonly documents?: SnapshotDocuments };
 
 export type StoreSnapshotDeps = KeyedStore & {
   readonly compression: BackupManifest['compression'];
@@ -33,7 +38,7 @@ export async function storeSnapshot(
   deps: StoreSnapshotDeps,
   name: string,
   snapshot: ByteStream,
-  origin: SnapshotOrigin,
+  { documents, ...origin }: SnapshotOrigin,
   signal: AbortSignal,
   hash = Promise.resolve(origin.etcd.hash),
 ): Promise<BackupManifest> {
@@ -68,7 +73,8 @@ export async function storeSnapshot(
     encryption: key === undefined ? null : cipherOf(key),
   };
 
-  await storeAndVerify(store, `${name}.json`, streamOf([Buffer.from(formatManifest(manifest))]), signal);
+  const text = formatManifest({ ...manifest, ...(documents && { documents }) });
+  await storeAndVerify(store, `${name}.json`, streamOf([Buffer.from(text)]), signal);
   return manifest;
 }
 

@@ -5,7 +5,9 @@ import type { KubeObject, LiveObject } from '../../adapters/kube/kubernetes-mode
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus, StoredSpecStatus } from '../../api/types/etcd-backup.ts';
+import type { SnapshotDocuments } from '../../backup-catalog/manifest.ts';
 import { findTakeover, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
+import { lineageOf } from '../../model/restore-progress-record.ts';
 import { type BackupJobConfig, STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
 import {
   type ClientSecret,
@@ -13,17 +15,21 @@ import {
   possibleNamesOf,
   rotationAnnotationsOf,
 } from '../../resources/backup/client-secrets.ts';
-import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import { CONFIG_MAP, SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
+import { entriesForBackup } from '../../resources/read/observed-cluster.ts';
 import { isRevoked, readCluster } from '../../resources/read/parse-cluster-resource.ts';
+import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
 import { templateOf } from '../../resources/restore/cluster-template.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { type Content, storeDocument } from '../backup-format/cluster-documents.ts';
+import { type Content, snapshotDocumentsOf, storeDocument } from '../backup-format/cluster-documents.ts';
 import type { KeyedStore } from '../backup-format/encryption.ts';
 import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
 import type { JobStatus } from '../job-runtime/status-writer.ts';
+import { ClusterGoneError } from './take-backup.ts';
 
 type SyncDeps = KeyedStore & {
   readonly status: Pick<JobStatus, 'api' | 'writerOf'>;
@@ -40,10 +46,43 @@ export class ClusterSync {
   /** The last status that each field manager wrote, and the last content that was stored, as JSON. */
   readonly #written = new Map<string, string>();
   #stored: StoredSpecStatus = {};
+  #secrets: Content<'secrets'> | undefined;
+  #documents: SnapshotDocuments | undefined;
 
   constructor(deps: SyncDeps) {
     this.#deps = deps;
   }
+
+  /**
+   * Returns the cluster as it is now, because it can be restored while a Job waits. If Kubernetes does not tell, returns
+   * the cluster that the Job was created for.
+   * @throws ClusterGoneError
+   */
+  async currentCluster(): Promise<BackupJobConfig['cluster']> {
+    const { cluster } = this.#deps.config;
+    try {
+      await this.#readCluster();
+      const formation = await this.#read(CONFIG_MAP, objectNamesOf(cluster.name).formation);
+      const { record, restores } = entriesForBackup(readRecord(formation)) ?? {};
+      if (record?.phase !== 'Formed' || record.clusterUid !== cluster.uid) {
+        return cluster;
+      }
+      const { parent: _parent, replaces: _replaces, ...fixed } = cluster;
+      const { generation, clusterId: id } = record;
+      return { ...fixed, generation, id, ...lineageOf(restores, id) };
+    } catch (error) {
+      if (error instanceof ClusterGoneError) {
+        throw error;
+      }
+      return cluster;
+    }
+  }
+
+  /** Returns the documents for a snapshot. If Kubernetes does not respond, returns the last ones that were read. */
+  readonly documents = async (): Promise<SnapshotDocuments | undefined> => {
+    await this.#storeSpec();
+    return this.#documents;
+  };
 
   /** Syncs once, before a backup. Returns why the spec or the Secrets were not stored. */
   async runOnce(): Promise<string | undefined> {
@@ -109,20 +148,26 @@ export class ClusterSync {
     const { store, key, config, signal } = this.#deps;
     const place = { store, key, folder: backupFolderOf(config), clusterUid: config.cluster.uid };
     try {
-      const spec = templateOf((await this.#readCluster()).spec);
+      const readAtMs = Date.now();
+      const spec = { ...templateOf((await this.#readCluster()).spec) };
       const desired = config.includesSecrets && key ? clientSecretsOf(config.cluster.name, spec) : undefined;
       const found = await this.#readSecrets(desired ?? []);
+      // The stored copy of a Secret that was deleted by mistake can be the last one.
+      const update = (before: Content<'secrets'> = {}) =>
+        Object.fromEntries(
+          Object.entries({ ...before, ...found }).filter(([id]) => desired?.some((each) => each.id === id)),
+        );
+      const seal = () =>
+        snapshotDocumentsOf({ spec, secrets: desired && update(this.#secrets) }, key, readAtMs);
+
       const content = JSON.stringify([spec, found]);
+      this.#documents = await seal();
       if (this.#written.get('content') !== content) {
-        // The stored copy of a Secret that was deleted by mistake can be the last one.
-        const update = (before: Content<'secrets'> = {}) =>
-          Object.fromEntries(
-            Object.entries({ ...before, ...found }).filter(([id]) => desired?.some((each) => each.id === id)),
-          );
-        await storeDocument(place, 'spec', () => ({ ...spec }), signal);
-        const stored = desired && (await storeDocument(place, 'secrets', update, signal));
+        await storeDocument(place, 'spec', () => spec, signal);
+        this.#secrets = desired && (await storeDocument(place, 'secrets', update, signal));
+        this.#documents = await seal();
         this.#stored = desired
-          ? { secrets: desired.filter(({ id }) => stored?.[id]).map(({ name }) => name) }
+          ? { secrets: desired.filter(({ id }) => this.#secrets?.[id]).map(({ name }) => name) }
           : {};
         this.#written.set('content', content);
       }
@@ -160,7 +205,7 @@ export class ClusterSync {
     const { name, uid } = this.#deps.config.cluster;
     const cluster = await this.#read(ETCD_CLUSTER, name);
     if (cluster?.metadata.uid !== uid) {
-      throw new Error(`the EtcdCluster ${name} was deleted`);
+      throw new ClusterGoneError(`the EtcdCluster ${name} was deleted`);
     }
     return readCluster(cluster);
   }

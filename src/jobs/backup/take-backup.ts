@@ -3,13 +3,22 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { type SnapshotApi, SnapshotInterruptedError } from '../../adapters/etcd/snapshot-api.ts';
 import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
-import { folderOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
-import type { BackupManifest } from '../../backup-catalog/manifest.ts';
+import { folderOf, historyIdOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
+import { sinceMsOf } from '../../backup-catalog/backup-revision-history.ts';
+import { readEndOfHistory } from '../../backup-catalog/list-stored-backups.ts';
+import type { BackupManifest, SnapshotDocuments } from '../../backup-catalog/manifest.ts';
+import { selectRestorePoint } from '../../backup-catalog/select-restore-point.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
+import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import { continuityOf, readContinuedHistory } from '../continuous-backup/detect-cluster-divergence.ts';
+import { type KeyedStore, keyIdsOf } from '../backup-format/encryption.ts';
+import {
+  type Continuity,
+  continuityOf,
+  readContinuedHistory,
+} from '../continuous-backup/detect-cluster-divergence.ts';
 import { releaseInterimSnapshots } from '../retention/prune-backups.ts';
 import {
   type FindMemberDeps,
@@ -25,8 +34,10 @@ export type TakeBackupDeps = FindMemberDeps &
     readonly snapshots: SnapshotApi;
     /** Returns the name of the backup; see `snapshotNameOf`. */
     readonly nameOf: (origin: SnapshotOrigin) => string;
-    /** Returns the timeline that the backup belongs to. Without it, the timeline is 1. */
-    readonly timelineOf?: (source: SnapshotMember) => Promise<number>;
+    /** Returns the history that the backup continues. Without it, the backup starts timeline 1. */
+    readonly continuityOf?: (source: SnapshotMember) => Promise<Pick<Continuity, 'history' | 'timeline'>>;
+    /** Returns the spec and the Secrets to store with the snapshot. */
+    readonly documents?: (() => Promise<SnapshotDocuments | undefined>) | undefined;
     /** The wall clock. */
     readonly nowMs: () => number;
     /** Called with the chosen member before the snapshot starts. */
@@ -34,9 +45,9 @@ export type TakeBackupDeps = FindMemberDeps &
   };
 
 /** What is known about the cluster before any member is contacted. */
-export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline'> &
-  Pick<BackupManifest, 'purpose' | 'takenBy'> & {
-    /** The cluster ID that `generation` and `parent` belong to. */
+export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline' | 'since'> &
+  Pick<BackupManifest, 'purpose' | 'takenBy' | 'isBase'> & {
+    /** The only cluster ID that is backed up. */
     readonly id?: string;
     readonly isContinuous?: boolean;
     readonly clientUrls: readonly string[];
@@ -83,13 +94,17 @@ export async function takeBackup(
 
 async function backUpMember(
   deps: TakeBackupDeps,
-  { clientUrls: _urls, schedule, isContinuous, purpose = 'OnDemand', takenBy, ...cluster }: BackedUpCluster,
+  cluster: BackedUpCluster,
   source: SnapshotMember,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
+  const { name, namespace, uid, generation, parent, replaces } = cluster;
+  const { schedule, isContinuous, isBase, purpose = 'OnDemand', takenBy } = cluster;
+  const { clientUrl, clusterId: id, status } = source;
+  requireCluster(cluster, id);
   deps.onMember?.(source);
-  const { clientUrl, clusterId, status } = source;
-  const timeline = (await deps.timelineOf?.(source)) ?? 1;
+  const { history, timeline = 1 } = (await deps.continuityOf?.(source)) ?? {};
+  const documents = await deps.documents?.();
 
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);
   if (snapshot.kind === 'unknown') {
@@ -98,11 +113,27 @@ async function backUpMember(
   // The content of a snapshot is fixed once its first bytes arrive.
   const bytes = await afterFirstChunk(snapshot.value.bytes);
 
+  const takenAtMs = deps.nowMs();
   const origin: SnapshotOrigin = {
-    takenAt: new Date(deps.nowMs()).toISOString(),
-    cluster: { ...identityOf(cluster, clusterId), ...(timeline === 1 ? {} : { timeline }) },
+    takenAt: new Date(takenAtMs).toISOString(),
+    cluster: {
+      name,
+      namespace,
+      uid,
+      generation,
+      id,
+      ...(timeline === 1 ? {} : { timeline }),
+      ...(parent === undefined ? {} : { parent }),
+      ...(replaces && { replaces }),
+      since: new Date(Math.min(takenAtMs, history ? sinceMsOf(history) : Infinity)).toISOString(),
+    },
     schedule,
     ...(isContinuous === true ? { continuous: true } : {}),
+    ...(isBase && { isBase }),
+    ...(history?.takeover && {
+      takeover: { time: history.takeover.time, revision: history.takeover.revision },
+    }),
+    ...(documents && { documents }),
     ...(schedule === null ? { purpose, ...(takenBy && { takenBy }) } : {}),
     etcd: {
       version: status.version,
@@ -119,6 +150,20 @@ async function backUpMember(
     signal,
     readHash(deps, source, origin, signal),
   );
+}
+
+/** The cluster that a Pod was created for no longer exists. */
+export class ClusterGoneError extends Error {
+  readonly code = 'BACKUP_CLUSTER_GONE';
+}
+
+/** A cluster that is re-created or restored has the same addresses. @throws ClusterGoneError */
+export function requireCluster({ name, id }: Pick<BackedUpCluster, 'name' | 'id'>, found: EtcdId): void {
+  if (id !== undefined && id !== found) {
+    throw new ClusterGoneError(
+      `${name} now has the cluster ID ${found} instead of ${id}, because it was re-created or restored; nothing was stored, so start another backup`,
+    );
+  }
 }
 
 async function afterFirstChunk(bytes: ByteStream): Promise<ByteStream> {
@@ -165,34 +210,22 @@ async function readHash(
     : hash;
 }
 
-/**
- * Returns the cluster identity for the manifest. A Pod that started before a restore completed finds a new cluster ID.
- * That ID belongs to the next generation, whose parent the Pod does not know.
- */
-function identityOf(
-  { name, namespace, uid, generation, parent, id: known }: Omit<BackedUpCluster, 'clientUrls' | 'schedule'>,
-  id: EtcdId,
-): BackupManifest['cluster'] {
-  return known === undefined || known === id
-    ? { name, namespace, uid, generation, id, ...(parent === undefined ? {} : { parent }) }
-    : { name, namespace, uid, generation: generation + 1, id };
-}
-
-type CatalogedBackupDeps = Omit<TakeBackupDeps, 'nameOf' | 'timelineOf'> & { readonly changes: ChangesApi };
+type CatalogedBackupDeps = Omit<TakeBackupDeps, 'nameOf' | 'continuityOf'> & { readonly changes: ChangesApi };
 
 /** Stores a backup in the history that the cluster continues, or starts a new history if the cluster was rolled back. */
-export function takeCatalogedBackup(
+export async function takeCatalogedBackup(
   deps: CatalogedBackupDeps,
   cluster: BackedUpCluster,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const timelineOf = async (source: SnapshotMember): Promise<number> => {
+  const compare = async (source: SnapshotMember): Promise<Continuity> => {
     const history = await readContinuedHistory(deps, folderOf(cluster), source, signal);
-    return (await continuityOf({ ...deps, toleratesFailure: true }, history, source, signal)).timeline;
+    return continuityOf({ ...deps, toleratesFailure: true }, history, source, signal);
   };
   const take = (): Promise<BackupManifest> =>
-    takeBackup({ ...deps, nameOf: snapshotNameOf, timelineOf }, cluster, signal);
-  return take().catch(async (error: unknown) => {
+    takeBackup({ ...deps, nameOf: snapshotNameOf, continuityOf: compare }, cluster, signal);
+
+  const manifest = await take().catch(async (error: unknown) => {
     if (
       errorCode(error) === 'STORE_FULL' &&
       (await releaseInterimSnapshots(deps.store, folderOf(cluster), signal))
@@ -201,4 +234,50 @@ export function takeCatalogedBackup(
     }
     throw error;
   });
+  await findAsRestoreDoes(deps, manifest, signal);
+  return manifest;
+}
+
+/** The store has accepted a backup that a restore would not find. */
+class BackupNotFoundError extends Error {
+  readonly code = 'BACKUP_NOT_LISTED';
+}
+
+/** The listing of some stores lags behind their writes. */
+const LISTING_DELAYS_MS = [500, 2_000, 5_000];
+
+/** Waits until a restore of the backup's revision would use the backup. @throws BackupNotFoundError */
+export async function findAsRestoreDoes(
+  { store, key, clock = systemClock }: KeyedStore & { readonly clock?: Pick<Clock, 'pause'> },
+  { cluster, etcd, stored }: BackupManifest,
+  signal: AbortSignal,
+): Promise<void> {
+  const revision = BigInt(etcd.revision);
+  const request = {
+    place: `${store.place}${folderOf(cluster)}`,
+    history: historyIdOf(cluster),
+    target: { kind: 'revision', revision },
+    keyIds: keyIdsOf(key),
+  } as const;
+
+  for (let attempt = 0; ; attempt++) {
+    const end = await readEndOfHistory(store, folderOf(cluster), { clusterId: cluster.id }, signal);
+    const why = await selectRestorePoint(end ? [end] : [], request, async () => revision).then(
+      ({ routes }) =>
+        routes.some(({ snapshot }) => snapshot.objects.includes(stored.name))
+          ? undefined
+          : 'the listing lacks it',
+      errorText,
+    );
+    if (why === undefined) {
+      return;
+    }
+    const delayMs = LISTING_DELAYS_MS[attempt];
+    if (delayMs === undefined) {
+      throw new BackupNotFoundError(
+        `${store.place}${stored.name} was stored, but a restore would not find it: ${why}; use a backup store that lists new objects by prefix and delimiter`,
+      );
+    }
+    await clock.pause(delayMs, signal);
+  }
 }

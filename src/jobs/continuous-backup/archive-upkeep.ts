@@ -6,7 +6,6 @@ import type { RevisionHistory } from '../../backup-catalog/backup-revision-histo
 import { isUsable, keyIdOf, purposeOf } from '../../backup-catalog/backup-revision-history.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
-import { countOf } from '../../backup-catalog/segment-names.ts';
 import { RUN_SEGMENTS_MAX } from '../../backup-catalog/segment-runs.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -30,6 +29,8 @@ export type UpkeepDeps = {
 const DATABASE_SHARE = 0.5;
 const REVISION_BYTES = 512;
 const SEGMENT_BYTES = 64 * 1024;
+/** The number of segments follows the clock, not the writes. It causes at most four snapshots a day. */
+const SEGMENTS_COUNT_AFTER_MS = 6 * 3_600_000;
 /** Less takes only seconds to replay. */
 const VOLUME_BYTES_MIN = 32 * 1024 ** 2;
 
@@ -39,26 +40,29 @@ const RETRY_MS = 30_000;
 
 export class ArchiveUpkeep {
   readonly #deps: UpkeepDeps;
-  #snapshot = { revision: 0n, bytes: 0 };
+  #snapshot = { revision: 0n, bytes: 0, takenAtMs: 0 };
   #interimCount = 0;
   /** The weights of the segments that the newest snapshot does not contain. */
-  #weights: { readonly last: bigint; readonly bytes: number }[];
+  #weights: Weight[];
   #volume = 0;
+  #segmentCount = 0;
   #untidySegments = Infinity;
   #wake = Promise.withResolvers<void>();
 
   constructor(deps: UpkeepDeps, history: RevisionHistory) {
     this.#deps = deps;
     // The listing has no uncompressed sizes, so earlier segments count only by their revisions.
-    this.#weights = history.segments.map((segment) => ({ last: segment.last, bytes: weightOf(segment, 0) }));
+    this.#weights = history.segments.map((segment) => weightOf(segment, 0));
     this.#observe(history);
   }
 
   onStored(segment: Segment, bytes: number): void {
     this.#untidySegments += 1;
     if (segment.last > this.#snapshot.revision) {
-      this.#weights.push({ last: segment.last, bytes: weightOf(segment, bytes) });
-      this.#volume += weightOf(segment, bytes);
+      const weight = weightOf(segment, bytes);
+      this.#weights.push(weight);
+      this.#volume += weight.bytes;
+      this.#segmentCount += weight.count;
     }
     this.#wake.resolve();
   }
@@ -90,10 +94,12 @@ export class ArchiveUpkeep {
 
   #isSnapshotDue(): boolean {
     const { volumeBytesMin = VOLUME_BYTES_MIN } = this.#deps;
+    const ageMs = (this.#weights.at(-1)?.lastSeenAtMs ?? 0) - this.#snapshot.takenAtMs;
+    const volume = this.#volume + (ageMs > SEGMENTS_COUNT_AFTER_MS ? this.#segmentCount * SEGMENT_BYTES : 0);
     return (
       !this.#deps.areInterimSnapshotsPaused() &&
       this.#interimCount < INTERIM_SNAPSHOTS_MAX &&
-      this.#volume >= Math.max(volumeBytesMin, this.#snapshot.bytes * DATABASE_SHARE)
+      volume >= Math.max(volumeBytesMin, this.#snapshot.bytes * DATABASE_SHARE)
     );
   }
 
@@ -107,18 +113,23 @@ export class ArchiveUpkeep {
 
   #setSnapshot(manifest: BackupManifest | undefined): void {
     if (manifest !== undefined && manifest.etcd.revision >= this.#snapshot.revision) {
-      this.#snapshot = { revision: BigInt(manifest.etcd.revision), bytes: manifest.snapshot.bytes };
+      this.#snapshot = {
+        revision: BigInt(manifest.etcd.revision),
+        bytes: manifest.snapshot.bytes,
+        takenAtMs: Date.parse(manifest.takenAt),
+      };
     }
     this.#weights = this.#weights.filter(({ last }) => last > this.#snapshot.revision).slice(-WEIGHTS_MAX);
     this.#volume = this.#weights.reduce((sum, { bytes }) => sum + bytes, 0);
+    this.#segmentCount = this.#weights.reduce((sum, { count }) => sum + count, 0);
   }
 }
 
 /** This many segments outweigh the largest database. */
 const WEIGHTS_MAX = 150_000;
 
-function weightOf(segment: Segment, bytes: number): number {
-  return (
-    bytes + Number(segment.last - segment.first + 1n) * REVISION_BYTES + countOf([segment]) * SEGMENT_BYTES
-  );
+type Weight = Pick<Segment, 'last' | 'lastSeenAtMs'> & { readonly bytes: number; readonly count: number };
+
+function weightOf({ first, last, lastSeenAtMs, count = 1 }: Segment, bytes: number): Weight {
+  return { last, lastSeenAtMs, count, bytes: bytes + Number(last - first + 1n) * REVISION_BYTES };
 }

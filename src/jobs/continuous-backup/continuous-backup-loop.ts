@@ -20,20 +20,31 @@ import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { findMember, type SnapshotMember } from '../backup/query-snapshot-candidates.ts';
 import { storeAndVerify } from '../backup/store-snapshot.ts';
-import { type BackedUpCluster, type TakeBackupDeps, takeBackup } from '../backup/take-backup.ts';
+import {
+  type BackedUpCluster,
+  findAsRestoreDoes,
+  requireCluster,
+  type TakeBackupDeps,
+  takeBackup,
+} from '../backup/take-backup.ts';
 import { encodeHeader } from '../backup-format/change-segment-codec.ts';
 import { compressStream } from '../backup-format/compression.ts';
 import { encryptStream, type KeyedStore } from '../backup-format/encryption.ts';
 import { pruneBackups, releaseInterimSnapshots } from '../retention/prune-backups.ts';
 import type { OpenSegment } from './annotate-segments.ts';
 import { ArchiveUpkeep, type UpkeepDeps } from './archive-upkeep.ts';
-import { type ComparedMember, continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
+import {
+  type ComparedMember,
+  type Continuity,
+  continuityOf,
+  readContinuedHistory,
+} from './detect-cluster-divergence.ts';
 import { readChanges } from './read-stored-changes.ts';
 import { type FollowDeps, RevisionMissingError, watchEtcdChanges } from './watch-etcd-changes.ts';
 
 type ArchiveDeps = Pick<
   TakeBackupDeps,
-  'members' | 'maintenance' | 'snapshots' | 'store' | 'key' | 'compression'
+  'members' | 'maintenance' | 'snapshots' | 'store' | 'key' | 'compression' | 'documents'
 > &
   Pick<FollowDeps, 'changes' | 'maxLagMs' | 'recordsHashes'> &
   Pick<UpkeepDeps, 'volumeBytesMin'> & {
@@ -85,20 +96,24 @@ const LAST_WRITE_MS = 20_000;
 /** A store that was full gets no interim snapshots for this long. */
 const FULL_STORE_PAUSE_MS = 24 * 3_600_000;
 
-/** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */
+/**
+ * Archives the cluster until `signal` fires. If `cluster` is a function, it is called after each interruption.
+ * @throws StoreError if the error is permanent
+ */
 export async function runContinuousBackupLoop(
   given: ArchiveDeps,
-  cluster: Archive['cluster'],
+  cluster: Archive['cluster'] | (() => Archive['cluster']),
   signal: AbortSignal,
   time: Time = { clock: systemClock, random: Math.random, wallMs: Date.now },
 ): Promise<void> {
-  const deps = { ...given, ...time, cluster, interim: { pausedUntilMs: -Infinity } };
-  const { clock, random, onNotification } = deps;
+  const common = { ...given, ...time, interim: { pausedUntilMs: -Infinity } };
+  const { clock, random, onNotification } = common;
   let failures = 0;
   let isCompacted = false;
 
   while (!signal.aborted) {
     try {
+      const deps = { ...common, cluster: typeof cluster === 'function' ? cluster() : cluster };
       const start = await findStart(deps, isCompacted, signal);
       isCompacted = false;
       onNotification(start);
@@ -144,10 +159,12 @@ function followWithUpkeep(
       return histories.find(({ id }) => id === history.id);
     };
     const takeInterim = () =>
-      takeSnapshot(deps, member, history.timeline, 'interim', scope).catch(async (error: unknown) => {
-        await madeSpace(deps, error, scope);
-        throw error;
-      });
+      takeSnapshot(deps, member, { history, timeline: history.timeline }, 'interim', scope).catch(
+        async (error: unknown) => {
+          await madeSpace(deps, error, scope);
+          throw error;
+        },
+      );
 
     const upkeep = new ArchiveUpkeep(
       {
@@ -174,24 +191,22 @@ function followWithUpkeep(
 }
 
 async function findStart(deps: Archive, isCompacted: boolean, signal: AbortSignal): Promise<Start> {
-  const { store, cluster, onNotification } = deps;
+  const { cluster, onNotification } = deps;
   const member = await findMember(deps, await deps.clientUrls(signal), signal);
+  requireCluster(cluster, member.clusterId);
   const readHistory = () => readContinuedHistory(deps, folderOf(cluster), member, signal);
-  const {
-    history: continued,
-    timeline,
-    resumeAfter,
-  } = await continuityOf(deps, await readHistory(), member, signal);
+  const continuity = await continuityOf(deps, await readHistory(), member, signal);
+  const { history: continued, timeline, resumeAfter } = continuity;
   if (continued !== undefined && resumeAfter !== undefined && !isCompacted) {
     return { kind: 'follows', member, history: continued, from: resumeAfter };
   }
+
   onNotification({ kind: 'needs-snapshot', why: snapshotReasonOf(continued, timeline) });
-  const manifest = await takeSnapshot(deps, member, timeline, 'base', signal);
+  const manifest = await takeSnapshot(deps, member, continuity, 'base', signal);
+  await findAsRestoreDoes(deps, manifest, signal);
   const history = await readHistory();
   if (history?.id !== historyIdOf(manifest.cluster)) {
-    throw new Error(
-      `the backup store ${store.place} does not list the snapshot of cluster ${member.clusterId} that was just stored`,
-    );
+    throw new Error(`another backup history of cluster ${member.clusterId} was started meanwhile`);
   }
   const from = BigInt(manifest.etcd.revision);
   const after = continued === undefined ? from : newestRevisionOf(continued);
@@ -201,20 +216,23 @@ async function findStart(deps: Archive, isCompacted: boolean, signal: AbortSigna
   return { kind: 'follows', member, history, from };
 }
 
-/** Stores a snapshot in this timeline of the member's cluster ID. */
+/** Stores a snapshot of the member's cluster in the given timeline. */
 async function takeSnapshot(
   deps: Archive,
-  { clusterId }: ComparedMember,
-  timeline: number,
+  { clusterId: id }: ComparedMember,
+  continuity: Pick<Continuity, 'history' | 'timeline'>,
   kind: 'base' | 'interim',
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const timelineOf = async (source: SnapshotMember): Promise<number> =>
-    source.clusterId === clusterId ? timeline : 1;
-  const options = { ...deps, timelineOf, nameOf: snapshotNameOf, nowMs: deps.wallMs };
-  const origin = { ...deps.cluster, isContinuous: true, clientUrls: await deps.clientUrls(signal) };
+  const options = {
+    ...deps,
+    continuityOf: async () => continuity,
+    nameOf: snapshotNameOf,
+    nowMs: deps.wallMs,
+  };
+  const origin = { ...deps.cluster, id, isContinuous: true, clientUrls: await deps.clientUrls(signal) };
   if (kind === 'base') {
-    return takeBackup(options, origin, signal);
+    return takeBackup(options, { ...origin, isBase: true }, signal);
   }
   // Without a schedule in its name, an interim snapshot never displaces a backup under the retention policy.
   const takenBy = { name: origin.schedule ?? '' };

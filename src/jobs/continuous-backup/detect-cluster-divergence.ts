@@ -39,7 +39,7 @@ export type ComparedMember = {
   readonly status: Pick<EtcdStatus, 'revision'>;
 };
 
-type Continuity = {
+export type Continuity = {
   /** The newest history of this cluster ID, unless the cluster has diverged from it. */
   readonly history: RevisionHistory | undefined;
   /** The timeline that new objects belong to. */

@@ -109,7 +109,8 @@ async function archiveUntilSecretsChange(
 
   const changed = new AbortController();
   const scope = AbortSignal.any([signal, changed.signal]);
-  const syncing = new ClusterSync({ ...opened, ...job, signal: scope }).run();
+  const sync = new ClusterSync({ ...opened, ...job, signal: scope });
+  const syncing = sync.run();
   await using _syncing = {
     [Symbol.asyncDispose]: () => {
       changed.abort();
@@ -129,6 +130,7 @@ async function archiveUntilSecretsChange(
       ...cluster,
       store: opened.store,
       key: opened.key,
+      documents: sync.documents,
       maxLagMs: config.schedule?.maxLagMs ?? 0,
       compression: config.compression ? 'zstd' : 'none',
       quotaBytes: config.cluster.quotaBytes,

@@ -3,12 +3,13 @@
 import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import {
   type ClusterIdentity,
-  ownLineageOf,
-  predecessorOf,
+  ownHistoriesOf,
+  predecessorsOf,
 } from '../../backup-catalog/backup-history-lineage.ts';
 import { folderOf } from '../../backup-catalog/backup-names.ts';
 import { isUsable, type RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
 import { type ManifestCache, readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import { selectLatest } from '../../backup-catalog/select-restore-point.ts';
 import { summarizeStoredBackups } from '../../backup-catalog/summarize-stored-backups.ts';
 import {
   BACKUP_CONFIG_VARIABLE,
@@ -16,6 +17,7 @@ import {
   parseBackupJobConfig,
   STATUS_OWNERS,
 } from '../../resources/backup/backup-job-config.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { type KeyedStore, keyIdsOf } from '../backup-format/encryption.ts';
@@ -38,10 +40,15 @@ type Listing = {
 
 export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: Listing): BackupCatalog {
   const { location, histories, atMs, keyIds, retentionError } = listing;
-  const newest = ownLineageOf(histories, ownerOf({ cluster }))
+  const own = ownHistoriesOf(histories, ownerOf({ cluster }));
+  const newest = own
     .flatMap(({ snapshots }) => snapshots.filter(isUsable))
     .findLast(({ schedule, manifest }) => schedule === backup.name && manifest.cluster.uid === cluster.uid);
-  const predecessor = predecessorOf(histories, ownerOf({ cluster }))?.id;
+  const [predecessor, ...others] = predecessorsOf(histories, own, cluster.parent).map(({ id }) => id);
+  const viewer = { ...(keyIds && { keyIds, schedule: backup.name }), clusterUid: cluster.uid };
+  const current = own.findLast(({ clusterId }) => clusterId === cluster.id);
+  const restoreError = current && keyIds && restoreErrorOf(current, { ...listing, keyIds }, backup.name);
+
   return {
     time: timestampOf(atMs),
     location,
@@ -51,13 +58,31 @@ export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: L
       ? {}
       : { lastBackupTime: timestampOf(newest.takenAtMs > atMs ? newest.storedAtMs : newest.takenAtMs) }),
     ...(predecessor === undefined ? {} : { predecessor }),
+    ...(others.length === 0 ? {} : { otherPredecessors: others.slice(0, HISTORIES_MAX) }),
+    ...(restoreError === undefined ? {} : { restoreError }),
     ...(retentionError === undefined ? {} : { retentionError }),
-    histories: summarizeStoredBackups(
-      histories,
-      ENTRIES_MAX,
-      keyIds && { keyIds, schedule: backup.name },
-    ).filter(({ id }, index) => index < HISTORIES_MAX || id === predecessor),
+    histories: summarizeStoredBackups(histories, ENTRIES_MAX, viewer).filter(
+      ({ id }, index) => index < HISTORIES_MAX || id === predecessor,
+    ),
   };
+}
+
+/** Asks the selection of restores for the latest state of a history in which the schedule has stored something. */
+function restoreErrorOf(
+  history: RevisionHistory,
+  { location: place, histories, keyIds }: Required<Pick<Listing, 'location' | 'histories' | 'keyIds'>>,
+  schedule: string,
+): string | undefined {
+  const isStored =
+    history.segments.length > 0 || history.snapshots.some((each) => each.schedule === schedule);
+  try {
+    if (isStored) {
+      selectLatest(histories, { place, keyIds, schedule, history: history.id });
+    }
+    return undefined;
+  } catch (error) {
+    return errorText(error);
+  }
 }
 
 export function ownerOf({ cluster }: Pick<BackupJobConfig, 'cluster'>): ClusterIdentity {

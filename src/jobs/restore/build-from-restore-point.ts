@@ -29,6 +29,7 @@ type BuildSelectedDeps = BuildDataDeps &
     readonly snapshot?: SnapshotRules | undefined;
     /** What an earlier attempt of this restore selected. */
     readonly pinned?: RecordedSelection | undefined;
+    readonly selectWith?: string | undefined;
     /** Records the selection. Called before a backup is downloaded. */
     readonly onSelected?: (selection: RecordedSelection) => Promise<void>;
     /** The directory with the backups of earlier clusters that had the name of the restored cluster. */

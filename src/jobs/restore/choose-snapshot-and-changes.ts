@@ -8,7 +8,7 @@ import { findRevisionAtTime, runsAt } from '../../backup-catalog/find-revision-a
 import { isBackupObject } from '../../backup-catalog/list-histories.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { expandRun } from '../../backup-catalog/segment-runs.ts';
-import type { RestoreTarget } from '../../backup-catalog/select-history-to-restore.ts';
+import { describeSuccessor, type RestoreTarget } from '../../backup-catalog/select-history-to-restore.ts';
 import {
   findPinnedPoint,
   type RestorePoint,
@@ -27,6 +27,7 @@ export type RestoreSourcePlan = RestorePoint & {
 type SourceDeps = KeyedStore & {
   /** What an earlier attempt of this restore selected. */
   readonly pinned?: RecordedSelection | undefined;
+  readonly selectWith?: string | undefined;
 };
 
 type FolderPick = Extract<BackupPick, { readonly kind: 'newest' }>;
@@ -38,7 +39,7 @@ export async function chooseSnapshotAndChanges(
   nowMs: number,
   signal: AbortSignal,
 ): Promise<RestoreSourcePlan> {
-  const { store, key, pinned } = deps;
+  const { store, key, pinned, selectWith } = deps;
   const target = targetOf(pick);
   if (target.kind === 'time' && target.timeMs > nowMs && pinned === undefined) {
     throw new PointMissingError(
@@ -46,14 +47,24 @@ export async function chooseSnapshotAndChanges(
     );
   }
   const { histories } = await readCatalog(store, pick.folder, signal);
-  const request = { ...pick, place: `${store.place}${pick.folder}`, target, keyIds: keyIdsOf(key) };
+  const request = {
+    ...pick,
+    place: `${store.place}${pick.folder}`,
+    target,
+    keyIds: keyIdsOf(key),
+    selectWith,
+  };
   const point =
     pinned === undefined
       ? await selectRestorePoint(histories, request, (history, timeMs) =>
           revisionAt(deps, history, pick, timeMs, signal),
         )
       : findPinnedPoint(histories, pinned, request);
-  return { ...point, isExact: point.history.isContinuous && target.kind !== 'latest' };
+
+  const successor =
+    pick.history !== undefined && target.kind === 'latest' && describeSuccessor(histories, point.history);
+  const remark = [successor, point.remark].filter(Boolean).join(' ') || undefined;
+  return { ...point, remark, isExact: point.history.isContinuous && target.kind !== 'latest' };
 }
 
 function targetOf({ untilMs, untilRevision }: FolderPick): RestoreTarget {

@@ -1,23 +1,25 @@
 /** Finds out, without downloading the data, what a restore into a new cluster would get. The plugin uses this too. */
 
 import { locateSnapshot, manifestNameFor } from '../../backup-catalog/backup-names.ts';
-import type { RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
-import { HistoryAmbiguousError, ignoring } from '../../backup-catalog/catalog-errors.ts';
+import { isUsable, type RevisionHistory } from '../../backup-catalog/backup-revision-history.ts';
+import { ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
-import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
+import { pointOfSegment, pointOfSnapshot, rangesOf } from '../../backup-catalog/restorable-ranges.ts';
 import { selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
 import type { RecordedSelection } from '../../model/restore-progress-record.ts';
+import { withVersionOfBackup } from '../../resources/restore/cluster-template.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { readDocument } from '../backup-format/cluster-documents.ts';
+import { readDocumentsSince } from '../backup-format/cluster-documents.ts';
 import type { KeyedStore } from '../backup-format/encryption.ts';
 import { chooseSnapshotAndChanges, resolveBackupPath } from './choose-snapshot-and-changes.ts';
 
 type InspectDeps = KeyedStore & {
   /** Whether to use the newest complete state if later objects are missing, as in a replicated bucket that lags. */
   readonly toleratesGaps: boolean;
+  readonly selectWith?: string | undefined;
 };
 
 type Found = {
@@ -26,6 +28,8 @@ type Found = {
   readonly selection?: RecordedSelection;
   /** The time of the newest write that the backup history can restore. */
   readonly newestMs: number;
+  /** Changes of the spec up to this time belong to the restored point. Infinity for the latest state. */
+  readonly untilMs: number;
   /** Set if `selection` is before the newest objects. */
   readonly hasGap?: true;
   readonly remarks: readonly string[];
@@ -40,16 +44,25 @@ export async function inspectBackup(deps: InspectDeps, requested: BackupPick, si
   if (found === undefined) {
     return undefined;
   }
-  const { stored, cluster } = found.manifest;
+  const { manifest, untilMs } = found;
+  const { stored, cluster, etcd } = manifest;
   const folder = locateSnapshot(stored.name)?.folder;
   const place =
     folder === undefined || cluster.uid === null ? undefined : { ...deps, folder, clusterUid: cluster.uid };
-  return {
-    ...found,
-    folder,
-    readSpec: async () => place && (await readDocument(place, 'spec', signal))?.content,
-    readSecrets: async () => (place?.key === undefined ? undefined : readDocument(place, 'secrets', signal)),
+
+  const readSpec = async () => {
+    const { own, later } = (place && (await readDocumentsSince(place, 'spec', found, signal))) ?? {};
+    const spec = later ?? own;
+    const mayBeUpgraded = untilMs === Infinity || spec?.['version'] !== own?.['version'];
+    return spec && withVersionOfBackup(spec, etcd.version, mayBeUpgraded);
   };
+  // Clients have the newest credentials, whichever point is restored.
+  const readSecrets = async () => {
+    const period = { manifest, untilMs: Infinity };
+    const { own, later } = (place?.key && (await readDocumentsSince(place, 'secrets', period, signal))) ?? {};
+    return (own ?? later) && { ...own, ...later };
+  };
+  return { ...found, folder, readSpec, readSecrets };
 }
 
 async function findNamed(
@@ -61,7 +74,14 @@ async function findNamed(
   const manifest = await readManifest(store, manifestNameFor(name), signal).catch(
     ignoring('STORE_OBJECT_MISSING', 'BACKUP_MISSING'),
   );
-  return manifest && { manifest, newestMs: Date.parse(manifest.takenAt), remarks: [] };
+  return (
+    manifest && {
+      manifest,
+      newestMs: Date.parse(manifest.takenAt),
+      untilMs: Date.parse(manifest.takenAt),
+      remarks: [],
+    }
+  );
 }
 
 async function findNewest(
@@ -77,15 +97,15 @@ async function findNewest(
       Date.now(),
       signal,
     );
-    const { manifest } = routes[0]?.snapshot ?? {};
-    if (isLatest) {
-      refuseSuperseded(history, pick);
-    }
+    const [{ snapshot, segments } = { snapshot: undefined, segments: [] }] = routes;
+    const { manifest } = snapshot ?? {};
+    const revisionMs = segments.at(-1)?.lastSeenAtMs ?? snapshot?.takenAtMs ?? 0;
     return (
       manifest && {
         manifest,
         selection: { history: history.id, snapshot: manifest.stored.name, revision: Number(revision) },
-        newestMs: rangesOf(history).at(-1)?.last.timeMs ?? 0,
+        newestMs: newestMsOf(history),
+        untilMs: isLatest ? Infinity : (pick.untilMs ?? revisionMs),
         remarks: remark === undefined ? [] : [remark],
       }
     );
@@ -104,7 +124,6 @@ async function findNewest(
       place: deps.store.place,
       target: { kind: 'latest' },
     });
-    refuseSuperseded(history, pick);
     const untilRevision = Number(rangesOf(history).at(-1)?.last.revision ?? 0);
     if (untilRevision === 0) {
       throw error;
@@ -112,15 +131,20 @@ async function findNewest(
 
     const found = await findNewest(deps, { ...pick, history: history.id, untilRevision }, signal);
     const gap = `Objects after revision ${untilRevision} are missing or damaged, so later writes cannot be restored. If the bucket is a replica, they may still arrive.`;
-    return found && { ...found, hasGap: true, remarks: [...found.remarks, gap] };
+    return found && { ...found, hasGap: true, untilMs: Infinity, remarks: [...found.remarks, gap] };
   }
 }
 
-/** The successor has newer data, but its backups can be in another directory or store. */
-function refuseSuperseded({ id, takeover }: RevisionHistory, { history }: BackupPick): void {
-  if (takeover !== undefined && history === undefined) {
-    throw new HistoryAmbiguousError(
-      `a restore took over from the backup history ${id} at ${takeover.time}, and this directory has no backups of the cluster that it created. Restore from the directory or bucket of that cluster, or accept the loss of its writes by selecting the history ${id}`,
-    );
-  }
+/** Returns a time up to which all writes can be restored. A late segment only says when its changes arrived. */
+function newestMsOf(history: RevisionHistory): number {
+  const { revision = 0n } = rangesOf(history).at(-1)?.last ?? {};
+  return (
+    [
+      ...history.snapshots.filter(isUsable).map(pointOfSnapshot),
+      ...history.segments.filter(({ isLate }) => !isLate).map(pointOfSegment),
+    ]
+      .filter((point) => point.revision <= revision)
+      .toSorted((a, b) => Number(a.revision - b.revision) || a.timeMs - b.timeMs)
+      .at(-1)?.timeMs ?? 0
+  );
 }

@@ -93,7 +93,7 @@ async function build(
   const programs = { etcdutl, etcd: createPrivateEtcd(etcd) };
   const workFolder = join(WORK_PATH, 'fetched');
   const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
-  const { pick, snapshot, pinned, targetFolder } = config;
+  const { pick, snapshot, pinned, targetFolder, selectWith } = config;
 
   if (pick.kind === 'survivor') {
     const { url, maxLearners } = pick;
@@ -122,7 +122,7 @@ async function build(
 
   await using opened = await openRestoreStore(config);
   const hasher = hasherOf(etcdutl, data.version);
-  const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder };
+  const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder, selectWith };
   return await buildFromRestorePoint(deps, pick, data, workFolder, signal);
 }
 

@@ -4,26 +4,23 @@
  */
 
 import { once } from 'node:events';
-import type { BackupStoreClient } from '../../adapters/backup-store/backup-store.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoredData, RestoreJobReport } from '../../api/types/etcd-restore.ts';
-import { lineagesOf } from '../../backup-catalog/backup-history-lineage.ts';
-import { historyIdOf, locateSnapshot } from '../../backup-catalog/backup-names.ts';
-import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import { historyIdOf } from '../../backup-catalog/backup-names.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
-import { takeoverDirectoryOf, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
 import {
+  type BackupPick,
   POD_UID_VARIABLE,
   parseRestoreJobConfig,
   RESTORE_CONFIG_VARIABLE,
   type RestoreJobConfig,
 } from '../../resources/restore/restore-job-config.ts';
-import { streamOf } from '../../runtime/byte-stream.ts';
-import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { findMember } from '../backup/query-snapshot-candidates.ts';
+import { sealDocument } from '../backup-format/cluster-documents.ts';
 import {
   type ClusterAddress,
   connectToEtcdCluster,
@@ -33,6 +30,7 @@ import { errorReportOf } from '../job-runtime/job-errors.ts';
 import { type JobEnvironment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
 import { inspectBackup } from './inspect-backup.ts';
 import { openRestoreStore, type PreparedCopy, prepareCopy, serveCopy } from './prepare-data-to-serve.ts';
+import { checkTakeover, type TakeoverRequest, takeOver } from './take-over.ts';
 
 const DOWNLOADING: RestoreJobReport = {
   reason: 'Downloading',
@@ -46,6 +44,8 @@ const AWAITING_UPLOAD: RestoreJobReport = {
   reason: 'Downloading',
   message: 'Receiving and verifying the file that `kubectl etcd restore --from-file` uploads.',
 };
+
+const FENCING_POLL_MS = 200;
 
 /**
  * Runs the Job. If it serves data, it never resolves: the operator deletes the Job when the data is no longer needed. An
@@ -76,7 +76,12 @@ export async function runRestoreJob(
       return;
     }
 
-    const before = await report({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING });
+    let before = await report({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING });
+    // The data of a member can change until it has stopped.
+    while (config.pick.kind === 'survivor' && (before?.state ?? 'Fencing') === 'Fencing') {
+      await pause(FENCING_POLL_MS, signal);
+      before = await report({ job: DOWNLOADING });
+    }
     const pinned = config.pinned ?? before?.selection;
     const identity = config.isSecure && !config.stage ? await readAgentIdentity('agent') : undefined;
 
@@ -94,16 +99,14 @@ export async function runRestoreJob(
       await report({ job, rehearsal: rehearsalResultOf(config.rehearsedSinceMs, copy.revision, before) });
       return;
     }
-    if (config.takeoverTime !== undefined) {
-      await takeOver(config, copy, config.takeoverTime, signal);
-    }
+    const replaces = await takeOverIfRequested(config, copy, signal);
 
     using served = await serve(config, copy, identity, environment);
     logger.info(
       { backup: copy.manifest?.stored.name, url: served.data.url, bytes: served.data.bytes },
       'data ready',
     );
-    await report({ job, data: served.data });
+    await report({ job, data: { ...served.data, ...(replaces && { replaces }) } });
 
     signal.throwIfAborted();
     await once(signal, 'abort');
@@ -205,24 +208,22 @@ class SecretsNotStoredError extends Error {
   readonly code = 'SECRETS_NOT_STORED';
 }
 
-class TakeoverError extends Error {
-  readonly code = 'TAKEOVER_IMPOSSIBLE';
-}
-
-/** Returns the status that the operator creates a new cluster from. A rehearsal also keeps the selection. */
+/**
+ * Returns the status that the operator creates a new cluster from. A rehearsal makes the same checks. The next Job keeps
+ * the selection, because the spec belongs to it.
+ */
 async function readBackupForCluster(
   config: RestoreJobConfig,
   signal: AbortSignal,
 ): Promise<Pick<EtcdRestoreStatus, 'backup' | 'selection'>> {
-  const { pick, restore } = config;
+  const { pick, selectWith } = config;
   await using opened = await openRestoreStore(config);
-  const isRehearsal = config.rehearsedSinceMs !== undefined;
-  const readAtMs = Date.now();
 
   const found =
     pick.kind === 'named' || pick.kind === 'newest'
-      ? await inspectBackup({ ...opened, toleratesGaps: isRehearsal }, pick, signal)
+      ? await inspectUntilComplete({ ...opened, selectWith, toleratesGaps: false }, pick, signal)
       : undefined;
+  const readAtMs = Date.now();
   const clusterSpec = await found?.readSpec();
   const secrets = config.restoresSecrets && (await found?.readSecrets());
   if (config.restoresSecrets && !secrets) {
@@ -231,17 +232,9 @@ async function readBackupForCluster(
     );
   }
 
-  if (config.takeoverTime !== undefined) {
-    if (found?.folder === undefined) {
-      throw new TakeoverError(
-        'the path names no backup in the directory of a backup history, so no cluster would find the mark',
-      );
-    }
-    await checkWritable(
-      opened.store,
-      `${takeoverDirectoryOf(found.folder, found.manifest.cluster.id)}${restore.uid}.check`,
-      signal,
-    );
+  const takeover = takeoverRequestOf(config);
+  if (takeover !== undefined) {
+    await checkTakeover(opened.store, found?.manifest, takeover, signal);
   }
 
   const remarks = [
@@ -251,44 +244,50 @@ async function readBackupForCluster(
   return {
     backup: {
       ...(clusterSpec && { clusterSpec }),
-      ...(secrets && { encryptedSecrets: secrets.stored.toString('base64') }),
+      ...(secrets && {
+        encryptedSecrets: (await sealDocument('secrets', secrets, opened.key)).toString('base64'),
+      }),
       ...(found && { dataAgeSeconds: Math.max(0, Math.round((readAtMs - found.newestMs) / 1_000)) }),
       message: remarks.join(' '),
     },
-    ...(isRehearsal && found?.selection && { selection: found.selection }),
+    ...(found?.selection && { selection: found.selection }),
   };
 }
 
-/** Fails before the download, which can take long, if the credentials are read-only. */
-async function checkWritable(store: BackupStoreClient, name: string, signal: AbortSignal): Promise<void> {
-  await store.write(name, streamOf([Buffer.from('\n')]), signal).catch((error: unknown) => {
-    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
-      throw errorCode(error) === 'STORE_FORBIDDEN'
-        ? new TakeoverError(`the takeover mark cannot be written: ${errorText(error)}`)
-        : error;
+/** Objects can arrive in a replica in any order, so a gap before the newest ones usually closes within seconds. */
+const GAP_DELAYS_MS = [5_000, 10_000];
+
+async function inspectUntilComplete(
+  deps: Parameters<typeof inspectBackup>[0],
+  pick: BackupPick,
+  signal: AbortSignal,
+) {
+  for (const delayMs of GAP_DELAYS_MS) {
+    const found = await inspectBackup({ ...deps, toleratesGaps: true }, pick, signal);
+    if (!found?.hasGap) {
+      return found;
     }
-  });
-  await store.remove(name, signal).catch(() => undefined);
+    await pause(delayMs, signal);
+  }
+  return inspectBackup(deps, pick, signal);
 }
 
-/** Marks the restored history. If the old cluster has since been restored in place, its newest history is marked too. */
-async function takeOver(
-  config: RestoreJobConfig,
-  { manifest, revision }: PreparedCopy,
-  time: string,
-  signal: AbortSignal,
-): Promise<void> {
-  const { folder, id } = locateSnapshot(manifest?.stored.name ?? '') ?? {};
-  if (manifest === undefined || folder === undefined) {
-    throw new TakeoverError('the restored snapshot is not in the directory of a backup history');
+function takeoverRequestOf({
+  restore,
+  takeoverTime: time,
+  specDigest,
+}: RestoreJobConfig): TakeoverRequest | undefined {
+  return time === undefined
+    ? undefined
+    : { author: `EtcdRestore ${restore.namespace}/${restore.name}`, specDigest, time };
+}
+
+/** Returns the clusters that this restore replaces by a takeover. */
+async function takeOverIfRequested(config: RestoreJobConfig, copy: PreparedCopy, signal: AbortSignal) {
+  const request = takeoverRequestOf(config);
+  if (request === undefined) {
+    return undefined;
   }
   await using opened = await openRestoreStore(config);
-  const { store } = opened;
-  const lineage = lineagesOf((await readCatalog(store, folder, signal)).histories).find((histories) =>
-    histories.some((each) => each.folder === folder && each.id === id),
-  );
-  const author = `EtcdRestore ${config.restore.namespace}/${config.restore.name}`;
-  for (const clusterID of new Set([manifest.cluster.id, lineage?.at(-1)?.clusterId ?? manifest.cluster.id])) {
-    await writeTakeover(store, folder, { clusterID, time, revision }, author, signal);
-  }
+  return await takeOver(opened.store, copy, request, signal);
 }

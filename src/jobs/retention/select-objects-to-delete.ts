@@ -3,7 +3,7 @@
  * a history.
  */
 
-import { type ClusterIdentity, ownLineageOf } from '../../backup-catalog/backup-history-lineage.ts';
+import { type ClusterIdentity, ownHistoriesOf } from '../../backup-catalog/backup-history-lineage.ts';
 import {
   isUsable,
   purposeOf,
@@ -31,7 +31,7 @@ export function expiredSnapshots(
   const isOwn = ({ schedule, manifest }: UsableSnapshot): boolean =>
     schedule === owner.schedule && manifest.cluster.uid === owner.uid;
   // The volumes can have gone back to an earlier generation, whose backups are then the newest.
-  const lineage = ownLineageOf(catalog.histories, owner).toSorted(
+  const lineage = ownHistoriesOf(catalog.histories, owner).toSorted(
     (a, b) => Number(a.clusterId === owner.clusterId) - Number(b.clusterId === owner.clusterId),
   );
   const ownOf = ({ snapshots }: RevisionHistory): readonly UsableSnapshot[] =>
@@ -44,7 +44,24 @@ export function expiredSnapshots(
     .flatMap(ownOf)
     .toReversed()
     .map((snapshot) => ({ snapshot, takenAtMs: Math.min(snapshot.takenAtMs, snapshot.storedAtMs) }));
-  return expiredBackups(newestFirst, policy, agreedNowMs(catalog, nowMs))
+  const expire = (backups: typeof newestFirst) =>
+    expiredBackups(backups, policy, agreedNowMs(catalog, nowMs));
+  const runs = newestFirst.filter(({ snapshot }) => !snapshot.manifest.isBase);
+  const expiredRuns = new Set(expire(runs));
+
+  // A snapshot with which an archive started displaces no run. It stays as long as a run in its place would, or while
+  // it is between runs that stay, unless an earlier snapshot leads to it.
+  const starts = new Set(lineage.flatMap(rangesOf).map(({ start }) => start));
+  const isExpiredBase = (base: (typeof newestFirst)[number], position: number): boolean => {
+    const newer = newestFirst.slice(0, position).filter(({ snapshot }) => !snapshot.manifest.isBase);
+    const isAfterKeptRun = runs.slice(newer.length).some((run) => !expiredRuns.has(run));
+    return !starts.has(base.snapshot) || (!isAfterKeptRun && expire([...newer, base]).includes(base));
+  };
+
+  return newestFirst
+    .filter((each, position) =>
+      each.snapshot.manifest.isBase ? isExpiredBase(each, position) : expiredRuns.has(each),
+    )
     .map(({ snapshot }) => snapshot)
     .filter((snapshot) => !needed.has(snapshot));
 }

@@ -92,6 +92,7 @@ async function testRestore(
   const pick = {
     ...schedulePickOf(backupFolderOf(config), config.backup.name, status),
     clusterUid: config.cluster.uid,
+    ignoresPredecessor: true as const,
   };
   const deps = { ...opened, programs, clock: systemClock, quotaBytes: config.cluster.quotaBytes };
   return await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);

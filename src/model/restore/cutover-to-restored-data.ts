@@ -1,7 +1,7 @@
 /** The cutover to the restored data, and the states after it: Blocked, Seeding, Joining and RollingBack. */
 
 import { ordinalOfPodName } from '../member-names-and-urls.ts';
-import { isSameSelection } from '../restore-progress-record.ts';
+import { isSameSelection, lineageAfter } from '../restore-progress-record.ts';
 import type { RestoredDataLocation } from '../restored-data-location.ts';
 import { abort, unlessAborted } from './abort.ts';
 import { membersToStop } from './members-to-stop.ts';
@@ -137,7 +137,8 @@ function recordCommit(
     return finish(running, 'Failed', { reason: 'OtherData', message });
   }
   const revisionFloor = Math.max(active.revisionFloor, copy.startRevision);
-  const record = { ...running.record, revisionFloor };
+  const lineage = { clusterId, ...lineageAfter(running.record, active, copy) };
+  const record = { ...running.record, revisionFloor, lineage };
   return enter({ ...running, record }, 'Joining', { committed: { ...copy, clusterId } });
 }
 

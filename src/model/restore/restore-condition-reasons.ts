@@ -12,6 +12,7 @@ export const RESTORE_REASONS = [
   'ClusterMigrating',
   'ClusterSuperseded',
   'BackupMissing',
+  'BackupAmbiguous',
   'MembersReady',
   'NobodyHeard',
   'AgentsNotReady',

@@ -1,7 +1,7 @@
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { migrationInEffect, trustedSourceUrls } from '../../model/migration/migration-record.ts';
-import { parentOf } from '../../model/restore-progress-record.ts';
+import { lineageOf } from '../../model/restore-progress-record.ts';
 import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
@@ -38,7 +38,7 @@ export function clusterToBackUp(
         uid,
         generation: record.record.generation,
         clusterId: record.record.clusterId,
-        parent: parentOf(record.restores, record.record.clusterId),
+        ...lineageOf(record.restores, record.record.clusterId),
         createdAtMs: Date.parse(cluster.metadata.creationTimestamp ?? '') || 0,
         isHibernated: statefulSet.replicas === 0,
         commonMetadata: cluster.spec.commonMetadata,

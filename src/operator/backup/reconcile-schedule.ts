@@ -5,7 +5,7 @@ import type { WorkResult } from '../../adapters/controller-runtime/queue/work-qu
 import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import type { CustomObject } from '../../api/custom-resource-kinds.ts';
-import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
@@ -24,6 +24,7 @@ import {
 } from '../../resources/backup/schedule-workloads.ts';
 import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { isOwnedBy } from '../objects/ownership.ts';
 import { type BackupDeps, POLL, type Workloads, writeStatus } from './controller-dependencies.ts';
 import {
   archivePodProblem,
@@ -117,6 +118,7 @@ async function applyAndCheckHealth(
   }
   if (cluster === undefined) {
     cache.desired = undefined;
+    await suspendIfClusterIsGone(deps, backup, signal);
     // A restore may need the ServiceAccount of the schedule before the cluster exists.
     return (
       (await applyBackupObjects(deps, backup, backupRbacObjects({ backup }), workloads, signal)) ??
@@ -149,6 +151,36 @@ async function applyAndCheckHealth(
   const facts = await observeSchedule(deps, { backup, cluster, workloads, cache, needsCheck, check }, signal);
   cache.problems = scheduleProblems(facts);
   return rejection ?? Object.values(cache.problems).find((problem) => problem !== undefined);
+}
+
+/** A run would otherwise wait for the next cluster of that name. The next apply resumes the CronJobs. */
+async function suspendIfClusterIsGone(
+  { reader, writer, childOf, applied }: BackupDeps,
+  backup: CachedBackup,
+  signal: AbortSignal,
+): Promise<void> {
+  const { namespace, uid, spec } = backup;
+  const names = [backup.name, drillNameOf(backup)];
+  const marks = names.map((name) => childOf(CRON_JOB, namespace, name));
+  if (marks.every((mark) => mark === undefined) || applied.isDone('suspend', marks)) {
+    return;
+  }
+  if ((await reader.read(ETCD_CLUSTER, { namespace, name: spec.clusterName }, signal)).kind !== 'not-found') {
+    return;
+  }
+
+  for (const name of names) {
+    const live = valueOrRetry(`CronJob ${name}`, await reader.read(CRON_JOB, { namespace, name }, signal));
+    if (live?.spec !== undefined && !live.spec.suspend && isOwnedBy(live, uid)) {
+      const { labels, annotations, ownerReferences, resourceVersion } = live.metadata;
+      const metadata = { namespace, name, labels, annotations, ownerReferences, resourceVersion };
+      valueOrRetry(
+        `CronJob ${name}`,
+        await writer.apply(CRON_JOB, { metadata, spec: { ...live.spec, suspend: true } }, signal),
+      );
+    }
+  }
+  applied.markDone('suspend', marks);
 }
 
 function objectsOf(resolved: ResolvedBackup, schedule: string): readonly AppliedObject[] {
@@ -323,6 +355,7 @@ async function observeSchedule(
     ...times,
     nowMs,
     status,
+    restoreError: currentCatalog(backup, cluster)?.restoreError,
     previous: cache.problems,
     isSettling: nowMs - (cache.desired?.sinceMs ?? nowMs) < START_MS_MAX,
     backups: backups.map(runOf('The backup Job')),

@@ -22,7 +22,7 @@ export type ObservedRun = {
 
 /** The problem of each task of a schedule, in order of precedence. */
 export type ScheduleProblems = {
-  readonly [task in 'backup' | 'archive' | 'check' | 'drill' | 'spec']: BackupProblem | undefined;
+  readonly [task in 'backup' | 'archive' | 'catalog' | 'check' | 'drill' | 'spec']: BackupProblem | undefined;
 };
 
 export type ScheduleFacts = {
@@ -32,6 +32,8 @@ export type ScheduleFacts = {
   /** The time from which both the schedule and its cluster existed. */
   readonly sinceMs: number;
   readonly lastSuccessMs: number | undefined;
+  /** From the listing of the store for the current spec and cluster. */
+  readonly restoreError?: string | undefined;
   /** Whether the objects of the schedule have changed within the last minute, so that Kubernetes may not have acted yet. */
   readonly isSettling: boolean;
   readonly backups: readonly ObservedRun[];
@@ -60,7 +62,7 @@ export const SILENCE_MS_MAX = 3 * ARCHIVE_REPORT_MS + 5_000;
 const LAG_MARGIN_MS = 30_000;
 
 export function scheduleProblems(facts: ScheduleFacts): ScheduleProblems {
-  const { check, previous } = facts;
+  const { check, previous, restoreError } = facts;
   const { error } = facts.status.storedSpec ?? {};
   return {
     backup: backupProblem(facts),
@@ -68,6 +70,13 @@ export function scheduleProblems(facts: ScheduleFacts): ScheduleProblems {
       facts.spec.continuous === undefined
         ? undefined
         : archiveProblem(facts, maxLagMsOf(facts.spec.continuous)),
+    catalog:
+      restoreError === undefined
+        ? undefined
+        : {
+            reason: 'BackupNotRestorable',
+            message: `A restore of the newest backups would fail: ${sentenceOf(restoreError)}`,
+          },
     check: check && (check.problem ?? previous.check),
     drill: facts.spec.drill === undefined ? undefined : drillProblem(facts, facts.spec.drill.schedule),
     spec:

@@ -45,7 +45,7 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
   const { catalog } = backup.status;
   const id = catalog?.clusterUID === cluster?.uid ? catalog?.predecessor : undefined;
   const historyOf = (id: string | undefined) => catalog?.histories.find((history) => history.id === id);
-  const { clusterUID, latest } = historyOf(id) ?? {};
+  const { clusterUID, latest, takeoverTime } = historyOf(id) ?? {};
   // After a restore, the catalog is out of date until the next backup.
   const isRestored =
     id === cluster?.parent ||
@@ -56,9 +56,14 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
   const end = latest === undefined ? '' : `, up to revision ${latest.revision} of ${latest.time}`;
   return [
     `The backup store has backups of an earlier cluster named ${spec.clusterName} (backup history ${id}${end}), and this cluster was not restored from them.`,
+    takeoverTime && `A restore took over from that cluster at ${takeoverTime}, so newer data is elsewhere.`,
+    catalog?.otherPredecessors &&
+      `The backup histories ${catalog.otherPredecessors.join(', ')} are from further clusters of this name; compare them with \`kubectl etcd backups ${spec.clusterName} -n ${namespace}\`.`,
     `To ignore those backups, run \`kubectl -n ${namespace} annotate --overwrite etcdbackup ${name} ${IGNORE_PREDECESSOR_ANNOTATION}=${id}\`.`,
     `To restore them, run: kubectl etcd restore ${spec.clusterName} -n ${namespace} --backup ${name} --history ${id}`,
-  ].join(' ');
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 export function scheduleStatusOf(

@@ -4,14 +4,17 @@ import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { clusterStateForRestore } from '../../cluster/cluster-state-for-restore.ts';
+import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { RestoreFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
+import { NEWEST } from '../../model/surviving-member.ts';
 import { podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
+import { repeatCommandOf } from '../../resources/restore/restore-job.ts';
 import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
@@ -62,11 +65,14 @@ export async function gatherFacts(
     return { facts };
   }
 
-  const found = backups[index] ?? sourceOf(active, stored);
+  const expected = withExpectedSurvivor(active, restore);
+  const found = backups[index] ?? sourceOf(expected, stored);
   const source = typeof found === 'object' && 'reason' in found ? found.message : found;
   const { settings } = deps;
   const resolved =
-    typeof source === 'string' ? source : resolveRestore({ restore, active, observed, source, settings });
+    typeof source === 'string'
+      ? source
+      : resolveRestore({ restore, active: expected, observed, source, settings });
   return {
     facts: {
       ...facts,
@@ -101,10 +107,21 @@ export async function findBackup(
   const backup = await read(spec.backupName);
   const schedule =
     backup?.isCarriedOut && backup.schedule !== undefined ? await read(backup.schedule) : undefined;
-  const chosen = chooseBackup(spec, backup);
+  const chosen = chooseBackup(spec, backup, repeatCommandOf(restore, spec.clusterName));
   return schedule === undefined || 'reason' in chosen
     ? chosen
     : { ...chosen, inherited: podSettingsOf(schedule) };
+}
+
+/** If only one member can be chosen, the Pod of the Job starts while that member stops. The Job waits for the choice. */
+function withExpectedSurvivor(active: Transaction, { spec }: CachedRestore): Transaction {
+  const [name, second] = (active.fenced ?? []).filter(
+    (each) => spec.survivor === NEWEST || each === spec.survivor,
+  );
+  const ordinal = ordinalOfPodName(spec.clusterName, name ?? '');
+  return active.state !== 'Fencing' || name === undefined || ordinal === undefined || second !== undefined
+    ? active
+    : { ...active, survivor: { name, ordinal } };
 }
 
 function sourceOf({ survivor }: Transaction, { formation }: StoredState) {

@@ -58,7 +58,9 @@ export async function prepareNewCluster(context: NewClusterContext): Promise<Des
       clusterTemplate ?? mergeTemplate({}, { podTemplate, jobPodTemplate, commonMetadata, security });
     return runJob(context, 'inspect', typeof settings === 'string' ? {} : settings);
   }
-  if (spec.takeOver && (clusterTemplate ?? status.backup?.clusterSpec) === undefined) {
+  // A rehearsal stands for a takeover, unless it reads the snapshot of another tool, which has no age.
+  const isFailover = spec.takeOver || (dryRun && status.backup?.dataAgeSeconds !== undefined);
+  if (isFailover && (clusterTemplate ?? status.backup?.clusterSpec) === undefined) {
     return failed('SpecInvalid', `${NO_SPEC_FOR_TAKEOVER} Set spec.clusterTemplate.`);
   }
   const template = clusterTemplate ?? mergeTemplate(status.backup?.clusterSpec, clusterOverrides);

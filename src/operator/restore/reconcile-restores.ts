@@ -146,10 +146,13 @@ async function stopMembers(
 async function applyJobAction(
   deps: RestoreDeps,
   action: Exclude<RestoreAction, { kind: 'write' }>,
-  { running }: Gathered,
+  { running, facts }: Gathered,
   signal: AbortSignal,
 ): Promise<Extract<RestoreAction, { kind: 'wait' }>['progress']> {
   if (action.kind === 'wait') {
+    if (facts.stored.restores?.active?.state === 'Fencing' && facts.job.kind === 'absent') {
+      await startJob(deps, running?.resolved, signal);
+    }
     return action.progress;
   }
   if (running !== undefined && action.kind === 'stop-job') {

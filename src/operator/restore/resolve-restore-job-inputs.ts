@@ -8,11 +8,11 @@ import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { freshStatus } from '../../cluster/members/member-health.ts';
 import { quotaFitting } from '../../model/disk-space-budget.ts';
-import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
+import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
-import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+import { type CachedRestore, specDigestOf } from '../../resources/read/parse-restore-resource.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
@@ -50,13 +50,10 @@ export function resolveRestore({
   const name = spec.clusterName;
   const { uid, statefulSet, cluster } =
     'stage' in observed ? { uid: restoreUid, statefulSet: undefined, cluster: observed } : observed;
-  const { security, storage, podTemplate, version } = cluster.spec;
+  const { security, storage, podTemplate } = cluster.spec;
   // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
   const tls = statefulSet?.tls ?? tlsGoalOf(security);
 
-  const running = statefulSet?.templateVersion;
-  const targetVersion =
-    running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
   const resolved = resolveSpec({ name, namespace, uid, spec: cluster.spec }, settings, 'plain');
   if ('reason' in resolved) {
     return resolved.message;
@@ -67,7 +64,7 @@ export function resolveRestore({
     namespace,
     clusterDomain: settings.clusterDomain,
     tls,
-    version: targetVersion,
+    version: formatEtcdVersion(statefulSet?.templateVersion ?? resolved.version),
     volumeSize: String(volumeSizeOf(storage)),
     quotaBytes: Math.max(quotaBytesOf(cluster.spec), 'stage' in observed ? 0 : retainedQuotaOf(observed)),
     missingAuth: missingAuthOf(spec, cluster.spec),
@@ -110,7 +107,7 @@ function optionsOf({ spec, status, createdAtMs }: CachedRestore): ResolvedRestor
   return {
     ...(isRehearsal(spec) && { rehearsedSinceMs: createdAtMs }),
     ...(spec.restoreSecrets && { restoresSecrets: true }),
-    ...(spec.takeOver && { takeoverTime: timestampOf(createdAtMs) }),
+    ...(spec.takeOver && { takeoverTime: timestampOf(createdAtMs), specDigest: specDigestOf(spec) }),
     ...(usesStoredSpec && { templateField: 'clusterOverrides' }),
   };
 }

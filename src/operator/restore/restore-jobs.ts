@@ -1,5 +1,6 @@
 /** Starts, observes and removes the Job of a restore. */
 
+import * as v from 'valibot';
 import { failureText, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { Job, LiveObject, Pod, PodCondition } from '../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
@@ -7,7 +8,7 @@ import { POD } from '../../adapters/kube/resource-type.ts';
 import type { RestoredData } from '../../api/types/etcd-restore.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
 import type { JobFacts, Progress } from '../../model/restore/state-machine-types.ts';
-import type { Transaction } from '../../model/restore-progress-record.ts';
+import { REPLACES_MAX, replacesSchema, type Transaction } from '../../model/restore-progress-record.ts';
 import { REVISION_MARGIN } from '../../model/restore-revision-bump.ts';
 import { appliedKindOf, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
@@ -128,12 +129,14 @@ function progressOf(
     const clusterId = etcdIdOfHex(data.clusterID ?? '');
     const { url, listSha256, bytes = 0, revision = status.restoredRevision ?? 0 } = data;
     const { startRevision = revision + REVISION_MARGIN } = data;
+    const replaces = v.safeParse(replacesSchema, data.replaces);
     const prepared = {
       revision,
       startRevision,
       bytes,
       ...(clusterId === undefined ? {} : { clusterId }),
       ...(data.history === undefined ? {} : { parent: data.history }),
+      ...(replaces.success && { replaces: replaces.output.slice(-REPLACES_MAX) }),
     };
     // A Job of an earlier release reports no selection.
     const selection =

@@ -4,6 +4,7 @@ import type { BackupEncryption, BackupStore } from '../../api/types/backup-store
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { Progress, RestoreRequest, StoredState } from '../../model/restore/state-machine-types.ts';
+import { describeReusedName } from '../../resources/backup/one-off-backup.ts';
 import { type PodSettings, podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type CachedRestore, isFinished, specDigestOf } from '../../resources/read/parse-restore-resource.ts';
@@ -110,8 +111,9 @@ export type KnownBackup = Pick<CachedBackup, 'name' | 'namespace' | 'spec' | 'st
 
 /** Returns the backup that `spec` selects, or why it cannot be used. `backup` is the object named by `backupName`. */
 export function chooseBackup(
-  { backupName, source, pointInTime, history, upload }: EtcdRestoreSpec,
+  { backupName, source, pointInTime, history, upload, newest }: EtcdRestoreSpec,
   backup: KnownBackup | undefined,
+  repeatCommand = '',
 ): ChosenBackup | Objection {
   if (upload !== undefined) {
     return { store: undefined, encryption: undefined, pick: { kind: 'upload', ...upload } };
@@ -132,11 +134,9 @@ export function chooseBackup(
   const common = { store: spec, encryption, inherited: podSettingsOf(backup) };
 
   if (spec.schedule !== undefined) {
-    const { predecessor, clusterUID } = status.catalog ?? {};
-    const own =
-      clusterUID !== undefined && predecessor !== undefined && predecessor === backup.ignoredPredecessor
-        ? { clusterUid: clusterUID }
-        : {};
+    const { predecessor } = status.catalog ?? {};
+    const isIgnored = predecessor !== undefined && predecessor === backup.ignoredPredecessor;
+    const own = isIgnored ? { ignoresPredecessor: true as const } : {};
     return {
       ...common,
       pick: { ...schedulePickOf(folder, name, status), ...untilOf(pointInTime), ...selected, ...own },
@@ -145,6 +145,11 @@ export function chooseBackup(
   if (pointInTime !== undefined) {
     const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point in time. Remove pointInTime, or set backupName to a schedule.`;
     return { reason: 'SpecInvalid', message, isFinal: true };
+  }
+
+  const ambiguity = describeReusedName(backup, newest, repeatCommand);
+  if (ambiguity !== undefined) {
+    return { reason: 'BackupAmbiguous', message: ambiguity, isFinal: true };
   }
 
   const { storagePath = '', phase } = status;

@@ -2,7 +2,9 @@ import type { BackupStoreClient } from '../../adapters/backup-store/backup-store
 import { openBackupApis } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
 import { runContinuousBackupLoop } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
+import { lineageOf } from '../../model/restore-progress-record.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
+import { readState } from '../local/restore-local-cluster.ts';
 import { statusReportOf } from './status-report.ts';
 
 type ArchiveOptions = {
@@ -35,10 +37,20 @@ export async function backUpClusterContinuously(
         clientUrls: async (callSignal) => statusReportOf(await fetchSnapshot(folder, callSignal)).endpoints,
         onNotification,
       },
-      { name, namespace: null, uid: null, generation: 1, schedule: null },
+      () => ({ name, namespace: null, uid: null, schedule: null, ...identityOf(folder) }),
       signal,
     );
   } finally {
     apis.close();
   }
+}
+
+/** A restore changes the identity while the continuous backup runs. */
+function identityOf(folder: string) {
+  const { formation, restores } = readState(folder).stored;
+  if (formation.phase !== 'Formed') {
+    throw new Error('the cluster is forming');
+  }
+  const { generation, clusterId: id } = formation;
+  return { generation, id, ...lineageOf(restores, id) };
 }

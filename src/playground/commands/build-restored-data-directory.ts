@@ -32,6 +32,7 @@ export function buildLocalData(
   const deps = {
     store,
     key: undefined,
+    selectWith: '--history ',
     etcdutl: etcd.etcdutl,
     hasher: hasherOf(etcd.etcdutl, version),
     etcd: createPrivateEtcd(etcd.etcd),

@@ -58,7 +58,7 @@ Examples:
   kubectl etcd restore imported --new --from-file snapshot.db.gz
   kubectl etcd restore demo --dry-run -o yaml
   kubectl etcd restore demo --from s3://backups --key-file backup.key --take-over
-  kubectl etcd restore demo --from s3://backups --key-file backup.key --rehearse --schedule @daily
+  kubectl etcd restore demo --from s3://backups --key-file backup.key --take-over --schedule @daily
 
 With --from, the bucket is read from this machine, with the environment variables of \`kubectl etcd backups\`.
 
@@ -81,17 +81,24 @@ const STORE_OPTIONS = [
     "with --from: changes to the spec, such as '{storage: {storageClassName: fast}}'",
   ),
   new Option('--no-secrets', 'with --from: do not restore the stored CA and passwords'),
+  new Option('--rehearse', 'with --from: restore and measure, but create no cluster'),
+  new Option('--schedule <cron>', 'with --from: repeat the rehearsal').implies({ rehearse: true }),
   new Option(
-    '--take-over',
-    'with --from: mark the old cluster as superseded; needs write access to the bucket',
-  ),
-  new Option('--rehearse', 'with --from: restore and measure, but create no cluster').conflicts('takeOver'),
-  new Option('--schedule <cron>', 'with --from: repeat the rehearsal')
-    .implies({ rehearse: true })
-    .conflicts('takeOver'),
-  new Option('--max-data-age <duration>', 'with --from: fail the rehearsal if the newest write is older')
-    .implies({ rehearse: true })
-    .conflicts('takeOver'),
+    '--max-data-age <duration>',
+    'with --from: fail the rehearsal if the newest write is older',
+  ).implies({ rehearse: true }),
+];
+
+/** The options that answer a refusal. */
+const CHOICE_OPTIONS = [
+  new Option(
+    '--newest',
+    'if EtcdBackups with the name in --backup have stored several backups, restore the newest',
+  ).conflicts(['from', 'fromFile']),
+  new Option(
+    '--like <restore>',
+    'repeat this EtcdRestore, with another --backup, --history, --time or --revision',
+  ).conflicts(['from', 'fromFile', 'new', 'template']),
 ];
 
 export function restoreCommand(): Command {
@@ -100,7 +107,7 @@ export function restoreCommand(): Command {
     'replace the data of a cluster with a backup, or create a cluster from a backup',
   )
     .option('--dry-run', 'only show the plan; with -o yaml, print the EtcdRestore', false)
-    .option('--new', 'create the cluster, with the spec of the cluster that was backed up', false)
+    .option('--new', 'create the cluster, with the spec and the etcd version of the backup', false)
     .option('--yes', 'do not ask for confirmation', false)
     .option('--no-wait', 'do not wait until the cluster is available')
     .option(
@@ -127,6 +134,12 @@ export function restoreCommand(): Command {
       '--skip-hash-check',
       'accept a snapshot without an integrity hash, such as a copied member/snap/db',
     )
+    .addOption(
+      new Option(
+        '--take-over',
+        'with --new or --from: mark the old cluster as superseded; needs write access to the store',
+      ).conflicts(['fromFile', 'like']),
+    )
     .option('--template <file>', 'with --new: a manifest of an EtcdCluster whose spec the new cluster gets')
     .addOption(
       new Option(
@@ -137,7 +150,7 @@ export function restoreCommand(): Command {
         .conflicts(['fromFile', 'skipHashCheck']),
     );
 
-  for (const option of STORE_OPTIONS) {
+  for (const option of [...CHOICE_OPTIONS, ...STORE_OPTIONS]) {
     command.addOption(option);
   }
   return command

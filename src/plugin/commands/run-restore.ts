@@ -7,8 +7,11 @@ import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { PointInTime } from '../../api/types/times.ts';
 import { valueAt } from '../../api/validation/value-at-field-path.ts';
+import { describeReusedName } from '../../resources/backup/one-off-backup.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import { readRestore } from '../../resources/read/parse-restore-resource.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { pathOf } from '../../runtime/cli/usage-errors.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { parseYaml, printResult } from '../../runtime/terminal/print-result.ts';
@@ -19,16 +22,22 @@ import { POD_EXEC } from '../kubectl.ts';
 import { chooseSource } from '../operations/choose-backup.ts';
 import { followRestore } from '../operations/follow-progress.ts';
 import type { FromStoreOptions } from '../operations/plan-restore-from-store.ts';
-import type { RestoreOrigin } from '../operations/restore-plan.ts';
-import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
+import type { RestoreOrigin, Source } from '../operations/restore-plan.ts';
+import { planNewCluster, planRepetition, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
 import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { storesOf } from '../output/format-backup-list.ts';
+import { shellWordOf } from '../output/shell-word.ts';
 import { PluginError } from '../plugin-error.ts';
 import { commandPrefixesOf, confirm, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
-export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {
+export type RestoreArguments = Omit<
+  FromStoreOptions,
+  'from' | 'overrides' | 'template' | 'pointInTime' | 'command'
+> & {
   readonly from?: string;
   readonly overrides?: string;
+  readonly like?: string;
+  readonly newest?: boolean;
   readonly time?: string;
   readonly revision?: number;
   readonly fromFile?: string;
@@ -42,14 +51,15 @@ export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'te
 };
 
 export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
-  if (options.template !== undefined && !options.new) {
-    command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
+  const flag = options.template === undefined ? options.takeOver && '--take-over' : '--template';
+  if (flag && !options.new) {
+    command.error(`${flag} applies only to a new cluster; add --new`, { exitCode: EXIT.usage });
   }
 
   return runWithKubernetesConnection(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects, secret } = withHashOption(
-      await planOf(context, name, options, kubectl),
+      await planOf(context, name, { ...options, command: typedCommandOf(command) }, kubectl),
       options,
     );
     if (options.fromFile !== undefined) {
@@ -64,9 +74,11 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     }
 
     process.stderr.write(`${effects.join('\n')}\n`);
-    if (!options.yes && !options.rehearse) {
+    if (!options.yes && !manifest.spec.dryRun) {
       await confirm(
-        options.new ? 'This creates a cluster.' : 'This replaces the current data.',
+        manifest.spec.restoreType === 'Replace'
+          ? 'This replaces the current data.'
+          : 'This creates a cluster.',
         name,
         context.signal,
       );
@@ -78,6 +90,11 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     }
     return startRestore(context, manifest, options, kubectl);
   });
+}
+
+/** A flag that is appended to this command replaces the same flag in it. */
+function typedCommandOf(command: Command): string {
+  return [pathOf(command.parent ?? command), ...process.argv.slice(2).map(shellWordOf)].join(' ');
 }
 
 function printPlan({ manifest, effects, secret }: RestorePlan, output: OutputFormat): void {
@@ -113,34 +130,25 @@ async function startRestore(
     : EXIT.ok;
 }
 
+type Request = RestoreArguments & { readonly command: string; readonly pointInTime: PointInTime | undefined };
+
 async function planOf(
   context: CommandContext,
   name: string,
-  options: RestoreArguments,
+  given: Omit<Request, 'pointInTime'>,
   kubectl: string,
 ): Promise<RestorePlan> {
-  const { time, revision } = options;
+  const { time, revision } = given;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
-  const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
+  const options = { ...given, pointInTime };
+  const sourceOf = async (): Promise<RestoreOrigin> =>
+    options.fromFile === undefined
+      ? findSource(context, name, options, kubectl)
+      : { file: options.fromFile, upload: await identifyFile(options.fromFile, context.signal) };
 
-  const sourceOf = async (): Promise<RestoreOrigin> => {
-    if (options.fromFile !== undefined) {
-      return { file: options.fromFile, upload: await identifyFile(options.fromFile, context.signal) };
-    }
-    const backups = await findBackups(context);
-    const source = chooseSource(backups, name, options.backup, hint);
-    const { spec, status } = source.backup;
-    const [listed] = storesOf(
-      backups.filter(
-        (each) =>
-          each.spec.clusterName === spec.clusterName &&
-          each.status.catalog?.location === status.catalog?.location &&
-          each.spec.local?.claimName === spec.local?.claimName,
-      ),
-    );
-    return { ...source, pointInTime, history: options.history, histories: listed?.histories };
-  };
-
+  if (options.like !== undefined) {
+    return planLike(context, name, { ...options, like: options.like }, kubectl);
+  }
   if (!options.new) {
     const { cluster } = await findClusterByName(context, name);
     return planRestore(cluster, await sourceOf(), Date.now());
@@ -154,23 +162,81 @@ async function planOf(
     );
   }
   if (options.from !== undefined) {
-    return planFromStore(context, name, { ...options, from: options.from, pointInTime });
+    return planFromStore(context, name, { ...options, from: options.from });
   }
 
   const source = await sourceOf();
-  const original =
-    options.template === undefined
-      ? clusters.find(
-          ({ metadata }) => 'backup' in source && metadata.name === source.backup.spec.clusterName,
-        )
-      : await readTemplate(options.template);
-  return planNewCluster({ name, namespace: context.namespace }, original, source, Date.now());
+  const template = options.template === undefined ? undefined : await readTemplate(options.template);
+  const original = clusters.find(
+    ({ metadata }) => 'backup' in source && metadata.name === source.backup.spec.clusterName,
+  );
+  return planNewCluster(
+    { name, namespace: context.namespace },
+    { template, original, takeOver: options.takeOver },
+    source,
+    Date.now(),
+  );
+}
+
+async function findSource(
+  context: CommandContext,
+  name: string,
+  options: Request,
+  kubectl: string,
+): Promise<Source> {
+  const { pointInTime, history, newest } = options;
+  const backups = await findBackups(context);
+  const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
+  const source = chooseSource(backups, name, options.backup, hint);
+  const { spec, status, schedule } = source.backup;
+
+  const ambiguity = source.path === undefined && describeReusedName(source.backup, newest, options.command);
+  if (ambiguity) {
+    throw new PluginError('REQUEST_REFUSED', ambiguity);
+  }
+
+  const [listed] = storesOf(
+    backups.filter(
+      (each) =>
+        each.spec.clusterName === spec.clusterName &&
+        each.status.catalog?.location === status.catalog?.location &&
+        each.spec.local?.claimName === spec.local?.claimName,
+    ),
+  );
+  const { storedSpec } = (backups.find((each) => each.name === schedule) ?? source.backup).status;
+  const hasStoredSpec = storedSpec !== undefined && storedSpec.error === undefined;
+  return { ...source, pointInTime, history, newest, hasStoredSpec, histories: listed?.histories };
+}
+
+async function planLike(
+  context: CommandContext,
+  name: string,
+  options: Request & { readonly like: string },
+  kubectl: string,
+): Promise<RestorePlan> {
+  const { namespace } = context;
+  const { like, backup, history, newest, pointInTime } = options;
+  const found = await checkedApi(context).find(ETCD_RESTORE, { namespace, name: like });
+  const earlier = found && readRestore(found);
+  if (earlier?.spec.clusterName !== name || (earlier.spec.backupName ?? earlier.spec.source) === undefined) {
+    throw new PluginError(
+      'REQUEST_REFUSED',
+      `there is no EtcdRestore "${like}" that restores a backup into ${name}. To list the restores, run \`${kubectl} get etcdrestore\`.`,
+    );
+  }
+  const changes = {
+    ...(backup && { source: await findSource(context, name, options, kubectl) }),
+    ...(history && { history }),
+    ...(newest && { newest }),
+    ...(pointInTime && { pointInTime }),
+  };
+  return planRepetition({ name, namespace }, earlier, changes, Date.now());
 }
 
 async function planFromStore(
   context: CommandContext,
   name: string,
-  options: RestoreArguments & { readonly from: string; readonly pointInTime: PointInTime | undefined },
+  options: Request & { readonly from: string },
 ): Promise<RestorePlan> {
   const overrides =
     options.overrides === undefined

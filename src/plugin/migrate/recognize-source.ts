@@ -9,6 +9,7 @@ import { PORTS } from '../../resources/ports.ts';
 import { readForeignEtcdContainer } from '../../resources/read/foreign-etcd-container.ts';
 import type { SourceConnection } from '../../resources/source-check-pod.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
+import { shellWordOf } from '../output/shell-word.ts';
 import { type SourceTokens, tokensOf } from './take-over-secrets.ts';
 
 export type RecognizedSource = {
@@ -168,11 +169,13 @@ function suspendGitOps({ labels = {}, annotations = {} }: LiveObject['metadata']
       );
       return name === undefined
         ? []
-        : [`flux suspend ${kind} ${shellWord(name)} --namespace ${shellWord(namespace ?? 'flux-system')}`];
+        : [
+            `flux suspend ${kind} ${shellWordOf(name)} --namespace ${shellWordOf(namespace ?? 'flux-system')}`,
+          ];
     },
   );
   const commands = [
-    ...(application === undefined ? [] : [`argocd app set ${shellWord(application)} --sync-policy none`]),
+    ...(application === undefined ? [] : [`argocd app set ${shellWordOf(application)} --sync-policy none`]),
     ...flux,
   ];
   return commands.length === 0
@@ -183,9 +186,4 @@ function suspendGitOps({ labels = {}, annotations = {} }: LiveObject['metadata']
           commands,
         },
       ];
-}
-
-/** Quotes text from a label or an annotation, which a user copies into a shell. */
-function shellWord(text: string): string {
-  return /^[-\w./]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

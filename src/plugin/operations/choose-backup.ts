@@ -77,7 +77,9 @@ export function chooseSource(
     return { backup: chooseBackup(backups, cluster, value, hint) };
   }
   const stored = backups.filter(({ status }) => status.storagePath !== undefined);
-  const exact = stored.find(({ status }) => status.storagePath === value);
+  const exact = stored.find(({ status }) =>
+    [status, ...(status.earlierBackups ?? [])].some(({ storagePath }) => storagePath === value),
+  );
   const directory = value.replace(/[^/]*$/, '');
   const sameStore = findTemplateBackup(
     stored

@@ -5,11 +5,12 @@ import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { PointInTime } from '../../api/types/times.ts';
-import { folderOf, historyIdOf } from '../../backup-catalog/backup-names.ts';
+import { historyIdOf } from '../../backup-catalog/backup-names.ts';
 import { listHistories } from '../../backup-catalog/list-histories.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { summarizeStoredBackups } from '../../backup-catalog/summarize-stored-backups.ts';
 import { inspectBackup } from '../../jobs/restore/inspect-backup.ts';
+import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import { clientSecretsOf, GENERATED_SECRETS } from '../../resources/backup/client-secrets.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import { mergeTemplate, NO_SPEC_FOR_TAKEOVER } from '../../resources/restore/cluster-template.ts';
@@ -19,8 +20,9 @@ import { timestampOf } from '../../runtime/timestamp.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
 import { formatBackupList } from '../output/format-backup-list.ts';
+import { shellWordOf } from '../output/shell-word.ts';
 import { PluginError } from '../plugin-error.ts';
-import type { RestorePlan } from './restore-plan.ts';
+import { type RestorePlan, TAKEOVER_EFFECT } from './restore-plan.ts';
 import type { StoreAccessOptions } from './store-access.ts';
 import { resolveStoreAccess } from './store-access.ts';
 
@@ -35,6 +37,10 @@ export type FromStoreOptions = StoreAccessOptions & {
   readonly rehearse?: boolean;
   readonly schedule?: string;
   readonly maxDataAge?: string;
+  /** Set if the manifest is only printed. It can then be applied much later. */
+  readonly dryRun?: boolean;
+  /** The command as the user typed it. */
+  readonly command: string;
 };
 
 type Found = NonNullable<Awaited<ReturnType<typeof inspectBackup>>>;
@@ -50,8 +56,7 @@ export async function planRestoreFromStore(
   await using _closing = { [Symbol.asyncDispose]: () => store.close() };
 
   const path =
-    options.backup ??
-    chooseFolder(await listHistories(store, '', signal), store.place, { namespace, name }, options);
+    options.backup ?? chooseFolder(await listHistories(store, '', signal), store.place, name, options);
   const { histories } = await readCatalog(store, path.replace(store.place, ''), signal);
   if (histories.length > 0) {
     const listed = {
@@ -62,7 +67,11 @@ export async function planRestoreFromStore(
     process.stderr.write(`${formatBackupList([listed])}\n`);
   }
 
-  const found = await inspectBackup({ store, key, toleratesGaps: true }, pickOf(path, options), signal);
+  const found = await inspectBackup(
+    { store, key, toleratesGaps: true, selectWith: `${options.command} --history ` },
+    pickOf(path, options),
+    signal,
+  );
   if (found === undefined) {
     throw new PluginError(
       'BACKUP_PLACE_UNKNOWN',
@@ -71,7 +80,7 @@ export async function planRestoreFromStore(
   }
 
   const stored = options.template === undefined ? await found.readSpec() : { ...options.template };
-  if (stored === undefined && options.takeOver) {
+  if (stored === undefined && (options.takeOver || options.rehearse)) {
     throw new PluginError('REQUEST_REFUSED', `${NO_SPEC_FOR_TAKEOVER} Pass the EtcdCluster with --template.`);
   }
   const template = mergeTemplate(stored, options.overrides);
@@ -82,14 +91,15 @@ export async function planRestoreFromStore(
     );
   }
 
-  const secrets = options.secrets ? (await found.readSecrets())?.content : undefined;
+  const secrets = options.secrets ? await found.readSecrets() : undefined;
   const spec: EtcdRestoreSpec = {
     clusterName: name,
     source: { ...source, path: path || store.place },
     ...(options.serviceAccount && { serviceAccountName: options.serviceAccount }),
     ...(secrets && { restoreSecrets: true }),
     ...(options.takeOver && { takeOver: true }),
-    ...(options.rehearse ? rehearsalFieldsOf(options, template) : restoreFieldsOf(options, template, found)),
+    ...requestedFieldsOf(options, template),
+    ...gapFieldsOf(options, found),
   };
   const suffix = options.schedule
     ? '-rehearsal'
@@ -98,7 +108,7 @@ export async function planRestoreFromStore(
 
   const effects = [
     ...describeData(name, found, options),
-    `${stored === undefined ? 'No spec is stored with the backup, so the cluster gets the defaults' : 'The cluster gets this spec'}:\n${resultText('yaml', template, '').replaceAll(/^/gm, '  ').trimEnd()}`,
+    ...describeSpec(template, stored !== undefined, found),
     ...describeSecrets(name, template, secrets),
     ...(secret
       ? [
@@ -113,52 +123,56 @@ export async function planRestoreFromStore(
   };
 }
 
-/** A restore gets exactly the spec and the history that the plan shows, even if the bucket changes. */
-function restoreFieldsOf(
-  { pointInTime }: FromStoreOptions,
-  clusterTemplate: EtcdClusterSpec,
-  { manifest, selection, hasGap }: Found,
-): Partial<EtcdRestoreSpec> {
-  const point = hasGap && selection ? { revision: selection.revision } : pointInTime;
-  return { history: historyIdOf(manifest.cluster), ...(point && { pointInTime: point }), clusterTemplate };
-}
-
-/** A rehearsal follows the newest spec and history. */
-function rehearsalFieldsOf(
+/** A failover and its rehearsal make the same request. It has only what the user gave, so it follows the bucket. */
+function requestedFieldsOf(
   options: FromStoreOptions,
   clusterTemplate: EtcdClusterSpec,
 ): Partial<EtcdRestoreSpec> {
-  const { schedule, maxDataAge, history, pointInTime, overrides, template } = options;
+  const { rehearse: dryRun, schedule, maxDataAge, history, pointInTime, overrides, template } = options;
   const specFields = template === undefined ? { clusterOverrides: overrides } : { clusterTemplate };
-  const fields = { dryRun: true, schedule, maxDataAge, history, pointInTime, ...specFields };
+  const fields = { dryRun, schedule, maxDataAge, history, pointInTime, ...specFields };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/** Returns the directory of the cluster with this name. A copy can also come from the only cluster in the store. */
-function chooseFolder(
+/** A replica can lack objects. By confirming the plan, the user accepts the loss of the later writes, but only now. */
+function gapFieldsOf(
+  { rehearse, dryRun }: FromStoreOptions,
+  { hasGap, manifest, selection }: Found,
+): Partial<EtcdRestoreSpec> {
+  return hasGap && selection && !rehearse && !dryRun
+    ? { history: historyIdOf(manifest.cluster), pointInTime: { revision: selection.revision } }
+    : {};
+}
+
+/**
+ * Returns the only directory of a cluster with this name. The one in this namespace can be that of a copy. A copy can
+ * also come from the only cluster in the store.
+ */
+export function chooseFolder(
   histories: readonly { readonly folder: string }[],
   place: string,
-  cluster: { readonly namespace: string; readonly name: string },
-  { takeOver }: FromStoreOptions,
+  name: string,
+  { takeOver, command }: Pick<FromStoreOptions, 'takeOver' | 'command'>,
 ): string {
   const all = [...new Set(histories.map(({ folder }) => folder))];
-  const [only, second] =
-    [`/${folderOf(cluster)}`, `/${cluster.name}/`, ...(takeOver ? [] : [''])]
-      .map((end) => all.filter((folder) => `/${folder}`.endsWith(end)))
-      .find(({ length }) => length > 0) ?? [];
+  const named = all.filter((folder) => `/${folder}`.endsWith(`/${name}/`));
+  const [only, second] = named.length > 0 || takeOver ? named : all;
   if (only !== undefined && second === undefined) {
     return only;
   }
+
   const problem =
-    only === undefined
-      ? `has no directory for a cluster named ${cluster.name}`
-      : 'holds the backups of several clusters';
-  const listed = all.slice(0, 20).map((folder) => JSON.stringify(folder));
+    named.length === 0
+      ? `has no directory for a cluster named ${name}`
+      : `holds the backups of several clusters named ${name}`;
+  const commands = (named.length === 0 ? all : named)
+    .slice(0, 20)
+    .map((folder) => `\n  ${command} --backup ${shellWordOf(folder || place)}`);
   throw new PluginError(
     'BACKUP_PLACE_UNKNOWN',
     all.length === 0
       ? `${place} holds no backups. Correct --from.`
-      : `${place} ${problem}. Select one with --backup: ${listed.join(', ')}.`,
+      : `${place} ${problem}. Select one:${commands.join('')}`,
   );
 }
 
@@ -175,11 +189,17 @@ function describeData(
       : `${name} will be created, and restored to ${data}. Restart all clients that hold locks or leases afterward.`,
     `The newest restorable write is from ${timestampOf(newestMs)} (${Math.round((Date.now() - newestMs) / 1_000)} s ago).`,
     ...remarks,
-    ...(takeOver
-      ? [
-          'The old cluster will be marked as superseded in this bucket. It stops if it reads the mark and has onSuperseded: Stop.',
-        ]
-      : []),
+    ...(takeOver && !rehearse ? [TAKEOVER_EFFECT] : []),
+  ];
+}
+
+function describeSpec(spec: EtcdClusterSpec, isStored: boolean, { manifest }: Found): readonly string[] {
+  const title = isStored
+    ? 'The cluster gets this spec'
+    : 'No spec is stored with the backup, so the cluster gets the defaults';
+  return [
+    `The backup is from etcd ${manifest.etcd.version}, and the cluster runs etcd ${(spec.version ?? DEFAULT_ETCD_VERSION).replace('v', '')}.`,
+    `${title}:\n${resultText('yaml', spec, '').replaceAll(/^/gm, '  ').trimEnd()}`,
   ];
 }
 

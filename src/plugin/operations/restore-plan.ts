@@ -8,7 +8,8 @@ import type { PointInTime } from '../../api/types/times.ts';
 import { podSettingsOf, storeOf } from '../../resources/backup/pod-cloud-identity.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { templateOf } from '../../resources/restore/cluster-template.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+import { templateOf, withVersionOfBackup } from '../../resources/restore/cluster-template.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
 
 export type RestorePlan = {
@@ -19,12 +20,15 @@ export type RestorePlan = {
   readonly secret?: Secret | undefined;
 };
 
-type Source = {
+export type Source = {
   readonly backup: CachedBackup;
   /** If set, `backup` only provides the store and the key. */
   readonly path?: string;
   readonly pointInTime: PointInTime | undefined;
   readonly history?: string | undefined;
+  readonly newest?: boolean | undefined;
+  /** Whether the Pods of `backup` have stored the spec of its cluster. */
+  readonly hasStoredSpec?: boolean;
   /** The newest listing of the store of `backup`. */
   readonly histories?: readonly StoredHistory[] | undefined;
 };
@@ -51,27 +55,97 @@ export function planRestore(
   };
 }
 
-/** `original` is the cluster that was backed up, if it still exists. */
+export const TAKEOVER_EFFECT =
+  'The old cluster will be marked as superseded in the backup store. It stops if it reads the mark and has onSuperseded: Stop.';
+
+type NewClusterOptions = {
+  /** The EtcdCluster that the user gave. */
+  readonly template?: EtcdCluster | undefined;
+  /** The cluster that was backed up, whose spec serves if none is stored. */
+  readonly original?: EtcdCluster | undefined;
+  readonly takeOver?: boolean | undefined;
+};
+
 export function planNewCluster(
   place: ClusterName,
-  original: EtcdCluster | undefined,
+  { template, original, takeOver }: NewClusterOptions,
   source: RestoreOrigin,
   nowMs: number,
 ): RestorePlan {
-  const fallback =
-    'upload' in source
-      ? 'the default spec'
-      : 'the spec that is stored with the backup, or else the default spec';
-  const specText = original === undefined ? fallback : `the spec of ${original.metadata.name}`;
-  const template = original === undefined ? {} : { clusterTemplate: templateOf(original.spec ?? {}) };
+  const isFile = 'upload' in source;
+  const model = template ?? (isFile || source.hasStoredSpec ? undefined : original);
+  const stored = isFile
+    ? 'the default spec'
+    : 'the spec that is stored with the backup, or else the default spec';
+  const specText = model === undefined ? stored : `the spec of ${model.metadata.name}`;
+
+  const version = isFile || source.path !== undefined ? undefined : source.backup.status.etcdVersion;
+  const spec = model && templateOf(model.spec ?? {});
+  const clusterTemplate =
+    spec && version && !template ? withVersionOfBackup({ ...spec }, version, false) : spec;
+  const followsBackup = !template && !isFile && (source.hasStoredSpec || (version && original));
+
   return {
-    manifest: manifestOf(place, source, { restoreType: 'New', ...template }, nowMs),
-    effects: [`${place.name} will be created with ${specText}, and restored to ${sourceText(source)}.`],
+    manifest: manifestOf(
+      place,
+      source,
+      { restoreType: 'New', ...(clusterTemplate && { clusterTemplate }), ...(takeOver && { takeOver }) },
+      nowMs,
+    ),
+    effects: [
+      `${place.name} will be created with ${specText}, and restored to ${sourceText(source)}.`,
+      ...(followsBackup ? [describeVersion(version)] : []),
+      ...(takeOver ? [TAKEOVER_EFFECT] : []),
+    ],
   };
 }
 
+function describeVersion(version: string | undefined): string {
+  return version === undefined
+    ? 'The cluster runs the minor version of etcd that ran at the restored point.'
+    : `The backup is from etcd ${version}, so the cluster runs etcd ${version.replace(/\.[0-9]+$/, '')}.`;
+}
+
+/** Repeats the EtcdRestore `earlier` under a new name. `source` replaces its backup, and `changes` other fields. */
+export function planRepetition(
+  place: ClusterName,
+  earlier: Pick<CachedRestore, 'name' | 'spec'>,
+  {
+    source,
+    ...changes
+  }: Pick<EtcdRestoreSpec, 'history' | 'newest' | 'pointInTime'> & { readonly source?: Source },
+  nowMs: number,
+): RestorePlan {
+  const { backupName: _name, source: _source, newest: _newest, ...others } = earlier.spec;
+  const spec = { ...(source ? { ...others, ...backupFieldsOf(source) } : earlier.spec), ...changes };
+  const action = spec.dryRun
+    ? 'Nothing will be changed, because it is a dry run.'
+    : spec.restoreType === 'Replace'
+      ? `The data of ${place.name} will be replaced, and all later writes will be discarded.`
+      : `${place.name} will be created${spec.takeOver ? ', and will take over from the old cluster' : ''}.`;
+  const data = spec.source?.path ?? `EtcdBackup ${spec.backupName}`;
+  const history = spec.history === undefined ? '' : `backup history ${spec.history} of `;
+  return {
+    manifest: {
+      apiVersion: 'etcd.etcd.io/v1alpha1',
+      kind: 'EtcdRestore',
+      metadata: metadataOf(place, nowMs),
+      spec,
+    },
+    effects: [
+      `The EtcdRestore ${earlier.name} will be repeated with ${history}${data}${pointText(spec.pointInTime)}.`,
+      action,
+    ],
+  };
+}
+
+/** A restore runs at most once under one name. */
+function metadataOf({ name, namespace }: ClusterName, nowMs: number): EtcdRestore['metadata'] {
+  return { name: nameEndingWith(name, `-restore-${compactTimestampOf(nowMs)}`), namespace };
+}
+
 function manifestOf(
-  { name, namespace }: ClusterName,
+  place: ClusterName,
   source: RestoreOrigin,
   fields: Partial<EtcdRestoreSpec>,
   nowMs: number,
@@ -79,21 +153,20 @@ function manifestOf(
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdRestore',
-    // A restore runs at most once under one name.
-    metadata: { name: nameEndingWith(name, `-restore-${compactTimestampOf(nowMs)}`), namespace },
+    metadata: metadataOf(place, nowMs),
     spec: {
       ...('upload' in source ? { upload: source.upload } : backupFieldsOf(source)),
-      clusterName: name,
+      clusterName: place.name,
       ...fields,
     },
   };
 }
 
-function backupFieldsOf({ backup, path, pointInTime, history }: Source): Partial<EtcdRestoreSpec> {
+function backupFieldsOf({ backup, path, pointInTime, history, newest }: Source): Partial<EtcdRestoreSpec> {
   const { encryption } = backup.spec;
   return {
     ...(path === undefined
-      ? { backupName: backup.name }
+      ? { backupName: backup.name, ...(newest && { newest }) }
       : {
           source: { ...storeOf(backup.spec), ...(encryption && { encryption }), path },
           ...podSettingsOf(backup),
@@ -110,7 +183,7 @@ function sourceText(source: RestoreOrigin): string {
   const { backup, path, pointInTime, history } = source;
   const latest = describeLatest(source);
   if (backup.status.takeover !== undefined && (path ?? history) === undefined) {
-    return `the data in the backup store of EtcdBackup ${backup.name}${pointText(pointInTime)}. A restore has taken over from its cluster, so these are the backups of the successor if the store has any; to choose, use --history`;
+    return `the data in the backup store of EtcdBackup ${backup.name}${pointText(pointInTime)}. A restore has taken over from its cluster, so the restore uses the backups of the successor, or fails if the store has none; to choose, use --history`;
   }
   if (history !== undefined) {
     return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}${latest === undefined ? '' : `: ${latest}`}`;

@@ -87,6 +87,7 @@ function historyText(history: StoredHistory, ownUid: string | undefined): string
     `path ${path}`,
     ...(clusterUID === undefined ? [] : [`cluster UID ${clusterUID}${owner}`]),
     ...(parent === undefined ? [] : [`parent ${parent}`]),
+    ...(history.replacedBy === undefined ? [] : [`replaced by ${history.replacedBy}`]),
     ...(history.takeoverTime === undefined ? [] : [`taken over at ${history.takeoverTime}`]),
     `${snapshots} ${snapshots === 1 ? 'snapshot' : 'snapshots'}${unusableSnapshots === undefined ? '' : ` (${unusableSnapshots} unusable)`}`,
   ];

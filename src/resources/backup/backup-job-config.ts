@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import { SCHEMES } from '../../model/member-names-and-urls.ts';
 import { sourceMemberSchema } from '../../model/migration/migration-record.ts';
+import { replacesSchema } from '../../model/restore-progress-record.ts';
 import { commonMetadataSchema } from '../object-metadata.ts';
 import { SECRET_FILES } from './credential-mount-paths.ts';
 import { storeSchema } from './store-config.ts';
@@ -47,6 +48,7 @@ const configSchema = v.object({
     generation: count,
     id: optional,
     parent: optional,
+    replaces: v.exactOptional(replacesSchema),
     version: v.optional(text, DEFAULT_ETCD_VERSION),
     /** Set for a restore test and an archive. */
     quotaBytes: v.exactOptional(count),

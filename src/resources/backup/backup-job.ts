@@ -105,7 +105,7 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
 
 function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTask): BackupJobConfig {
   const { name, namespace, uid, generation, spec } = backup;
-  const { clusterId: id, parent, quotaBytes } = cluster;
+  const { clusterId: id, parent, replaces, quotaBytes } = cluster;
   return {
     backup: { name, namespace, uid, generation },
     cluster: {
@@ -115,6 +115,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
       version: formatEtcdVersion(cluster.version),
       ...(id === undefined ? {} : { id }),
       ...(parent === undefined ? {} : { parent }),
+      ...(replaces && { replaces }),
       ...((task === 'drill' || task === 'archive') && quotaBytes !== undefined ? { quotaBytes } : {}),
     },
     members: membersOf(cluster, settings),

@@ -2,6 +2,7 @@
 
 import type { PolicyRule, Role, RoleBinding, ServiceAccount } from '../../adapters/kube/kubernetes-models.ts';
 import type { AppliedMetadata, AppliedObject } from '../applied-object-types.ts';
+import { objectNamesOf } from '../object-names.ts';
 import { possibleNamesOf } from './client-secrets.ts';
 import type { BackupOfCluster } from './resolved-backup-spec.ts';
 import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup-spec.ts';
@@ -66,10 +67,16 @@ export function backupRules(backup: string, isSchedule: boolean): readonly Polic
     : [{ apiGroups, resources: ['etcdbackups/status'], resourceNames: [backup], verbs: ['patch'] }];
 }
 
-/** Returns the RBAC rules with which a backup Job reads the spec and the Secrets that it stores. */
+/** Returns the RBAC rules with which a backup Job reads what it stores: the spec, the lineage and the Secrets. */
 export function clusterRules(cluster: string, secrets: readonly string[]): readonly PolicyRule[] {
   return [
     { apiGroups: ['etcd.etcd.io'], resources: ['etcdclusters'], resourceNames: [cluster], verbs: ['get'] },
+    {
+      apiGroups: [''],
+      resources: ['configmaps'],
+      resourceNames: [objectNamesOf(cluster).formation],
+      verbs: ['get'],
+    },
     // An empty list of names would allow all Secrets.
     ...(secrets.length === 0
       ? []

@@ -21,3 +21,37 @@ export function oneOffBackupSpec(
 export function safetyBackupName(cluster: string, operationId: string): string {
   return nameEndingWith(cluster, `-${operationId}`);
 }
+
+/**
+ * Returns why a restore cannot use the name of a one-time EtcdBackup that has been re-created, with a command for each
+ * backup. `command` is the requested restore.
+ */
+export function describeReusedName(
+  { name, status }: Pick<CachedBackup, 'name' | 'status'>,
+  isNewestRequested: boolean | undefined,
+  command: string,
+): string | undefined {
+  const { conditions, earlierBackups, storagePath, etcdRevision, completionTime } = status;
+  const repeated = conditions?.find(({ reason }) => reason === 'AlreadyRan');
+  if (repeated === undefined || (isNewestRequested && earlierBackups !== undefined)) {
+    return undefined;
+  }
+
+  const own = `revision ${etcdRevision} of ${completionTime}`;
+  // The status of an earlier release refers to the first backup, and only its message has the path of the newest.
+  const newestPath = /stored separately as (\S+)\. /.exec(repeated.message)?.[1];
+  const choices = earlierBackups
+    ? [
+        [`the newest, ${own}`, '--newest'],
+        ...earlierBackups.map((each) => [
+          `revision ${each.revision} of ${each.time}`,
+          `--backup ${each.storagePath}`,
+        ]),
+      ]
+    : [
+        ['the newest', `--backup ${newestPath}`],
+        [`the first, ${own}`, `--backup ${storagePath}`],
+      ];
+  const listed = choices.map(([what, flags]) => `${what}, with \`${command} ${flags}\``).join('; ');
+  return `Several EtcdBackups named ${name} have stored backups, and nothing was restored. Select one: ${listed}.`;
+}

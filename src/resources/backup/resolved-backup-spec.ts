@@ -5,6 +5,7 @@ import type { ResourceRequirements, TemplateMetadata } from '../../api/types/kub
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { SourceMember } from '../../model/migration/migration-record.ts';
+import type { Lineage } from '../../model/restore-progress-record.ts';
 import type { AppliedMetadata } from '../applied-object-types.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';
 import type { ResourceSettings } from '../operator-wide-settings.ts';
@@ -21,14 +22,12 @@ export type ResolvedBackup = {
     readonly spec: EtcdBackupSpec;
     readonly precedes?: string;
   };
-  readonly cluster: {
+  readonly cluster: Lineage & {
     readonly name: string;
     readonly uid: string;
     /** The generation in the cluster's formation record. */
     readonly generation: number;
     readonly clusterId?: string | undefined;
-    /** The history that the cluster's data was restored from. */
-    readonly parent?: string | undefined;
     readonly createdAtMs?: number;
     readonly isHibernated?: boolean;
     readonly version: EtcdVersion;

@@ -3,6 +3,12 @@ import { ETCD_CLUSTER_SCHEMA } from '../../api/generated/etcd-cluster-schema.ts'
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import { findSchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
+import {
+  DEFAULT_ETCD_VERSION,
+  formatEtcdVersion,
+  isSupported,
+  parseEtcdVersion,
+} from '../../model/etcd-version.ts';
 import { findPatchFault, strategicMerge } from '../strategic-merge.ts';
 
 export const NO_SPEC_FOR_TAKEOVER =
@@ -12,6 +18,33 @@ export const NO_SPEC_FOR_TAKEOVER =
 export function templateOf(original: EtcdClusterSpec): EtcdClusterSpec {
   const { recovery: _recovery, migration: _migration, pause: _pause, size, ...spec } = original;
   return { ...spec, ...(size ? { size } : {}) };
+}
+
+/**
+ * Returns a stored spec with the minor version that a snapshot came from. The spec names the next version before an
+ * upgrade starts, and a spec without a version follows the default of the operator. `mayBeNewer` is set if the restored
+ * point can be after an upgrade.
+ */
+export function withVersionOfBackup(
+  spec: PassThrough,
+  backupVersion: string,
+  mayBeNewer: boolean,
+): PassThrough {
+  const { version = DEFAULT_ETCD_VERSION, image, ...others } = spec;
+  const [stored, ran] = [String(version), backupVersion].map(parseEtcdVersion);
+  if (
+    !stored ||
+    !ran ||
+    !isSupported(ran) ||
+    stored.minor === ran.minor ||
+    (mayBeNewer && stored.minor > ran.minor)
+  ) {
+    return spec;
+  }
+  // An image without a version in its tag can only be that of the stored version.
+  const [, name, suffix] = /^(.*:v?)3\.[0-9]+\.[0-9]+([^/@]*)(?:@.*)?$/.exec(String(image)) ?? [];
+  const text = formatEtcdVersion(ran);
+  return { ...others, version: `v${text}`, ...(name && { image: `${name}${text}${suffix}` }) };
 }
 
 /** Returns the spec of the new cluster, or a clause that says why it is invalid. The API server checks the rules. */

@@ -29,8 +29,9 @@ const configSchema = v.object({
       untilMs: v.exactOptional(count),
       untilRevision: v.exactOptional(count),
       history: v.exactOptional(text),
-      /** If set, the histories of other clusters are ignored. */
+      /** See `HistoryRequest`. */
       clusterUid: v.exactOptional(text),
+      ignoresPredecessor: v.exactOptional(v.literal(true)),
       /** The last report of the archive: it had stored `revision`, and no newer revision existed at `timeMs`. */
       archived: v.exactOptional(v.object({ history: text, revision: count, timeMs: v.exactOptional(count) })),
     }),
@@ -39,6 +40,8 @@ const configSchema = v.object({
   ]),
   /** What an earlier Job of this restore selected. It takes precedence over `pick`. */
   pinned: v.optional(selectionSchema),
+  /** What the user types to repeat this restore for one history, up to the ID of that history. */
+  selectWith: v.exactOptional(text),
   /** The directory in the store for the backups of the restored cluster. */
   targetFolder: v.exactOptional(text),
   /** The member that the data is built for. It is initially the only member of the cluster. */
@@ -65,6 +68,8 @@ const configSchema = v.object({
   templateField: v.exactOptional(v.literal('clusterOverrides')),
   /** The time of the takeover mark. It is the same for each Pod, so that a retry cannot undo a revocation. */
   takeoverTime: v.exactOptional(text),
+  /** Identifies the request in its takeover marks. */
+  specDigest: v.exactOptional(text),
   /** The cluster whose data is replaced. Null for a new cluster. */
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
 });
@@ -99,13 +104,14 @@ export function untilOf({ time, revision }: PointInTime = {}): { untilMs?: numbe
 export function schedulePickOf(
   folder: string,
   schedule: string,
-  { archive }: EtcdBackupStatus,
+  { archive, catalog }: EtcdBackupStatus,
 ): Extract<BackupPick, { readonly kind: 'newest' }> {
   const { history, newestRevision: revision, confirmedTime } = archive ?? {};
   const timeMs = confirmedTime === undefined ? {} : { timeMs: Date.parse(confirmedTime) };
   const archived =
     history === undefined || revision === undefined ? {} : { archived: { history, revision, ...timeMs } };
-  return { kind: 'newest', folder, schedule, ...archived };
+  const own = catalog?.clusterUID === undefined ? {} : { clusterUid: catalog.clusterUID };
+  return { kind: 'newest', folder, schedule, ...own, ...archived };
 }
 
 /** The environment variable that holds the job config. */

@@ -38,7 +38,7 @@ export type ResolvedRestore = {
   readonly isReplacing: boolean;
   readonly options?: Pick<
     RestoreJobConfig,
-    'stage' | 'rehearsedSinceMs' | 'restoresSecrets' | 'takeoverTime' | 'templateField'
+    'stage' | 'rehearsedSinceMs' | 'restoresSecrets' | 'takeoverTime' | 'specDigest' | 'templateField'
   >;
   /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;
@@ -69,6 +69,14 @@ export type ResolvedRestore = {
 /** Returns the name of the restore Job, and of its ServiceAccount, Role and RoleBinding. */
 export function restoreJobNameOf(restore: string): string {
   return `${restore}-restore`;
+}
+
+/** Returns the command that repeats a restore under a new name. Further flags change the request. */
+export function repeatCommandOf(
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  cluster: string,
+): string {
+  return `kubectl etcd restore ${cluster} -n ${namespace} --like ${name}`;
 }
 
 /** On the Job: the target that the data is built for. The Job is replaced if the cluster is upgraded or enables TLS. */
@@ -141,6 +149,7 @@ function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
     isEncrypted: encryption !== undefined,
     pick,
     pinned: resolved.pinned,
+    selectWith: `${repeatCommandOf(restore, cluster.name)} --history `,
     targetFolder: `${restore.namespace}/${cluster.name}/`,
     target,
     snapshot: resolved.snapshot,

@@ -196,7 +196,7 @@ async function openSites(testbed: Testbed) {
   };
 }
 
-/** Rehearses with read-only credentials, and tries a replica that has another name and lacks its second newest segment. */
+/** A rehearsal fails like a failover: on a replica that lacks its second newest segment, and with read-only credentials. */
 async function rehearse(
   { store, west }: Awaited<ReturnType<typeof openSites>>,
   { note }: Testbed,
@@ -207,8 +207,16 @@ async function rehearse(
   }
   const missing = segments().at(-2) ?? '';
   await store.replicate('replica', (path) => !path.endsWith(missing) && !path.includes('.sgwtmp'));
-  const output = await west.run('Rehearse at the second site', { ...store.reader, BUCKET: 'replica' });
-  assert.match(output, /Completed: Run .* Objects after revision \d+ are missing/);
+  const heading = 'Rehearse at the second site';
+  const forget = () => west.kubectl.must(['delete', 'etcdrestore', `${NAME}-rehearsal`]);
+  await assert.rejects(
+    west.run(heading, { BUCKET: 'replica' }),
+    /Objects after revision \d+ are missing.*Failed: .*does not lead to/s,
+  );
+  await forget();
+  await assert.rejects(west.run(heading, store.reader), /Failed: .*the takeover mark cannot be written/);
+  await forget();
+  assert.match(await west.run(heading), /Completed: Run /);
   note(`rehearsal: ${await get(west.kubectl, `etcdrestore/${NAME}-rehearsal`, '.status.rehearsal')}`);
   await assert.rejects(west.run('Fail over', store.reader), /Failed: the takeover mark cannot be written/);
   assert.equal(await west.kubectl.must(['get', 'etcdclusters', '-o=name']), '');

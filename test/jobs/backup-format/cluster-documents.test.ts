@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { readDocument, storeDocument } from '../../../src/jobs/backup-format/cluster-documents.ts';
 import type { BackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import { aKey, FOLDER } from '../support/backup-world.ts';
@@ -13,7 +14,7 @@ function aPlace() {
   const at = (key: BackupKey | undefined) => ({ store, key, folder: FOLDER, clusterUid: 'uid-1' });
   return {
     store,
-    write: (size: unknown, key?: BackupKey) => storeDocument(at(key), 'spec', () => ({ size }), NEVER),
+    write: (size: unknown, key?: BackupKey) => storeDocument(at(key), 'spec', () => ({ size }), NEVER, 0),
     read: async (key?: BackupKey) => (await readDocument(at(key), 'spec', NEVER))?.content['size'],
     names: () => [...store.objects.keys()].map((name) => name.slice(DIRECTORY.length)).toSorted(),
     put: (name: string, text: string) =>
@@ -28,6 +29,14 @@ it('adds a document only for a change, and keeps the newest three', async () => 
   }
   assert.deepEqual(names(), ['0000000002.json', '0000000003.json', '0000000004.json']);
   assert.equal(await read(), 7);
+});
+
+it('replaces a document that was moved to an archive class', async (t) => {
+  const { store, write, names } = aPlace();
+  await write(1);
+  t.mock.method(store, 'read', () => Promise.reject(new StoreError('STORE_OBJECT_ARCHIVED', 'archived')));
+  await write(3);
+  assert.equal(names().length, 2);
 });
 
 it('reads format 1', async () => {

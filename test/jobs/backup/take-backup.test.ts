@@ -2,11 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SnapshotInterruptedError } from '../../../src/adapters/etcd/snapshot-api.ts';
 import { parseManifest } from '../../../src/backup-catalog/manifest.ts';
-import {
-  completedStatus,
-  findEarlierResult,
-  repeatedStatus,
-} from '../../../src/jobs/backup/run-backup-job.ts';
+import { manifestNameOf } from '../../../src/backup-catalog/read-backup-manifest.ts';
+import { completedStatus, findNamesakes, repeatedStatus } from '../../../src/jobs/backup/run-backup-job.ts';
+import { findAsRestoreDoes } from '../../../src/jobs/backup/take-backup.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { BackupJobConfig } from '../../../src/resources/backup/backup-job-config.ts';
 import { BackupWorld } from '../support/backup-world.ts';
@@ -52,7 +50,7 @@ describe('a backup', () => {
   });
 });
 
-it('a re-created one-time EtcdBackup keeps its first result until its ttl has passed', async (t) => {
+it('a re-created one-time EtcdBackup refers to its new backup, and lists the earlier ones until their ttl has passed', async (t) => {
   const world = new BackupWorld();
   const backUp = (uid: string) => world.backUp(null, undefined, false, { takenBy: { name: 'before', uid } });
   const first = await backUp('first');
@@ -65,24 +63,41 @@ it('a re-created one-time EtcdBackup keeps its first result until its ttl has pa
       schedule: null,
       ...more,
     };
-    return findEarlierResult(world.store, config as BackupJobConfig, world.nowMs, t.signal);
+    return findNamesakes(world.store, config as BackupJobConfig, world.nowMs, t.signal);
   };
-  assert.deepEqual(await find('before', 'third'), first);
-  assert.equal(await find('before', 'first'), undefined, 'a retry of the same object');
-  assert.equal(await find('other', 'third'), undefined);
-  assert.equal(await find('before', 'third', { ttlMs: 500 }), undefined);
-  assert.equal(
+  assert.deepEqual(await find('before', 'third'), [second, first]);
+  assert.deepEqual(await find('before', 'second'), [first], 'a retry of the same object');
+  assert.deepEqual(await find('other', 'third'), []);
+  assert.deepEqual(await find('before', 'third', { ttlMs: 500 }), []);
+  assert.deepEqual(
     await find('before', 'third', { precedes: 'Other', cluster: { name: 'demo', id: 'b2' } }),
-    undefined,
+    [],
   );
   const start = { startTime: '', observedGeneration: 1 };
-  const status = repeatedStatus(start, first, '/', completedStatus(start, second, '/', 0));
-  assert.partialDeepStrictEqual(status, {
+  assert.partialDeepStrictEqual(repeatedStatus(start, [first], '/', completedStatus(start, second, '/', 0)), {
     phase: 'Completed',
-    storagePath: `/${first.stored.name}`,
+    storagePath: `/${second.stored.name}`,
+    earlierBackups: [{ storagePath: `/${first.stored.name}`, revision: 1 }],
     conditions: [{ reason: 'AlreadyRan' }],
   });
-  assert.ok(status.conditions?.[0]?.message.includes(second.stored.name));
+});
+
+it('a Job stores nothing of another cluster that has the same addresses', async () => {
+  const world = new BackupWorld();
+  world.cluster = { ...world.cluster, id: 'ff' };
+  await assert.rejects(world.backUp(), { code: 'BACKUP_CLUSTER_GONE' });
+  assert.equal(world.memory.objects.size, 0);
+});
+
+it('a backup fails if the listing of the store does not show it', async (t) => {
+  const world = new BackupWorld();
+  await world.backUp();
+  await world.put('a');
+  const manifest = await world.backUp();
+  const deps = { store: world.store, key: undefined, clock: { pause: async () => {} } };
+  await findAsRestoreDoes(deps, manifest, t.signal);
+  world.memory.objects.delete(manifestNameOf(manifest));
+  await assert.rejects(findAsRestoreDoes(deps, manifest, t.signal), { code: 'BACKUP_NOT_LISTED' });
 });
 
 it('the checksum file of another tool is not a damaged manifest', () => {

@@ -8,7 +8,7 @@ import { aRunningArchive, stored } from '../support/running-archive.ts';
 
 describe('the archive', () => {
   it('S3: takes interim snapshots by volume, and thins them out without a retention policy', async (t) => {
-    const world = await aRunningArchive(t, (before) => Object.assign(before, { volumeBytesMin: 320_000 }));
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { volumeBytesMin: 2_500 }));
     for (let count = 0; count < 60; count++) {
       await world.put('key', String(count));
     }
@@ -23,6 +23,40 @@ describe('the archive', () => {
       [],
       'an interim snapshot displaces no backup',
     );
+  });
+
+  it('takes at most four snapshots a day for a trickle of writes, and at least three', async (t) => {
+    // 72 segments stand for the 4,320 segments of six hours.
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { volumeBytesMin: 500_000 }));
+    const snapshots = t.mock.method(world.apis.snapshots, 'snapshot');
+    for (let minutes = 0; minutes < 24 * 60; minutes += 5) {
+      world.jump(299_000);
+      await world.put('leader');
+    }
+    assert.ok([3, 4].includes(snapshots.mock.callCount()), `${snapshots.mock.callCount()} snapshots`);
+  });
+
+  it('uses up no run of maxBackups when it restarts, and its snapshots expire with the runs', async (t) => {
+    const world = await aRunningArchive(t);
+    const night = async (): Promise<number> => {
+      const revision = await world.put('night', String(world.nowMs));
+      await world.backUp();
+      await world.prune({ maxBackups: 3 });
+      return revision;
+    };
+    const monday = await night();
+    for (const _ of [1, 2, 3]) {
+      await world.stopArchive();
+      world.etcd.put('unarchived', String(world.nowMs));
+      world.etcd.compactRevision = world.etcd.put('compacted', String(world.nowMs));
+      await world.startArchive();
+    }
+    await night();
+    assert.equal((await world.plan({ untilRevision: monday })).revision, BigInt(monday));
+    assert.equal((await stored(world)).at(-1), 6);
+    await night();
+    await night();
+    assert.equal((await stored(world)).at(-1), 3);
   });
 
   it('abandons an interim snapshot before it makes the database exceed its quota', async (t) => {

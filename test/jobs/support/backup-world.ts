@@ -6,12 +6,17 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { BackupStoreClient } from '../../../src/adapters/backup-store/backup-store.ts';
+import {
+  type ClusterIdentity,
+  ownHistoriesOf,
+  predecessorsOf,
+} from '../../../src/backup-catalog/backup-history-lineage.ts';
 import { folderOf } from '../../../src/backup-catalog/backup-names.ts';
 import type { RevisionHistory } from '../../../src/backup-catalog/backup-revision-history.ts';
 import { nextIndexOf, writeIndex } from '../../../src/backup-catalog/history-index.ts';
 import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../../src/backup-catalog/manifest.ts';
-import { takeCatalogedBackup } from '../../../src/jobs/backup/take-backup.ts';
+import { type TakeBackupDeps, takeCatalogedBackup } from '../../../src/jobs/backup/take-backup.ts';
 import type { BackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import { parseBackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import type { ArchiveNotification } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
@@ -27,7 +32,7 @@ import { readSnapshot } from '../../../src/jobs/restore/download-snapshot.ts';
 import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';
 import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
 import type { ChangesPolicy, RetentionPolicy } from '../../../src/jobs/retention/select-objects-to-delete.ts';
-import type { RecordedSelection } from '../../../src/model/restore-progress-record.ts';
+import type { Lineage, RecordedSelection } from '../../../src/model/restore-progress-record.ts';
 import type { BackupPick } from '../../../src/resources/restore/restore-job-config.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
@@ -48,9 +53,10 @@ type FolderPick = Partial<Extract<BackupPick, { kind: 'newest' }>>;
 
 export class BackupWorld {
   etcd = new ModelEtcd('a1');
-  cluster: { uid: string; generation: number; parent?: string } = { uid: 'uid-1', generation: 1 };
+  cluster: Lineage & { uid: string; generation: number; id?: string } = { uid: 'uid-1', generation: 1 };
   place = { namespace: 'team', name: 'demo' };
   key: BackupKey | undefined;
+  documents: TakeBackupDeps['documents'];
   /** The true time, which the store uses. */
   nowMs = Date.parse('2026-03-01T12:00:00Z');
   /** How far the clocks of the Pods are ahead. */
@@ -116,7 +122,14 @@ export class BackupWorld {
     origin: Pick<BackupManifest, 'purpose' | 'takenBy'> = {},
   ): Promise<BackupManifest> {
     await this.pass(1);
-    const deps = { ...this.apis, store: this.store, key, compression: 'none' as const, nowMs: this.wallMs };
+    const deps = {
+      ...this.apis,
+      store: this.store,
+      key,
+      documents: this.documents,
+      compression: 'none' as const,
+      nowMs: this.wallMs,
+    };
     const cluster = { ...this.#identity(), ...origin, schedule, isContinuous, clientUrls: ['http://m0'] };
     const manifest = await takeCatalogedBackup({ ...deps, onMember() {}, onProgress() {} }, cluster, NEVER);
     await this.pass(1);
@@ -165,6 +178,7 @@ export class BackupWorld {
       store,
       key,
       maxLagMs,
+      documents: this.documents,
       volumeBytesMin: this.volumeBytesMin,
       onNotification,
       compression: 'none' as const,
@@ -204,6 +218,11 @@ export class BackupWorld {
 
   async histories(): Promise<readonly RevisionHistory[]> {
     return (await readCatalog(this.store, FOLDER, NEVER)).histories;
+  }
+
+  async predecessor(cluster: ClusterIdentity): Promise<string | undefined> {
+    const histories = await this.histories();
+    return predecessorsOf(histories, ownHistoriesOf(histories, cluster), cluster.parent)[0]?.id;
   }
 
   plan(pick: FolderPick = {}, key = this.key, pinned?: RecordedSelection): Promise<RestoreSourcePlan> {

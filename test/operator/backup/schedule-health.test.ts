@@ -157,3 +157,7 @@ describe('the other tasks of a schedule', () => {
     assert.equal(reasons({ previous: { check: CAUSE } }), '');
   });
 });
+
+it('a schedule whose newest backups a restore would refuse is not healthy', () => {
+  assert.equal(reasons({ restoreError: 'a segment is missing' }), 'BackupNotRestorable');
+});

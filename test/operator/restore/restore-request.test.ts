@@ -32,6 +32,33 @@ describe('the backup that is restored', () => {
     assert.deepEqual(chosen.pick, { kind: 'newest', folder: 'team/demo/', schedule: 'nightly', untilMs });
   });
 
+  it('is none if the name was used again, unless the newest is requested', () => {
+    const conditions = [
+      { reason: 'AlreadyRan', message: 'It was stored separately as /new.db. Other.' },
+    ] as never;
+    const earlierBackups = [{ storagePath: '/old.db', revision: 2, time: '2026-02-01T00:00:00Z' }];
+    const choose = (status: object, newest: boolean) =>
+      chooseBackup(
+        { clusterName: 'demo', backupName: 'one', newest },
+        { ...ONE, status: { ...ONE.status, conditions, ...status } },
+        'again',
+      );
+    assert.partialDeepStrictEqual(choose({ earlierBackups }, false), {
+      reason: 'BackupAmbiguous',
+      isFinal: true,
+    });
+    assert.match(
+      JSON.stringify(choose({ earlierBackups }, false)),
+      /`again --newest`.*`again --backup \/old.db`/,
+    );
+    assert.ok('pick' in choose({ earlierBackups }, true));
+    assert.match(
+      JSON.stringify(choose({}, true)),
+      /`again --backup \/new.db`.*`again --backup s3:/,
+      'an earlier release',
+    );
+  });
+
   it('needs no EtcdBackup if spec.source is set', () => {
     const source = { ...STORE, path: 'team/demo/c1/snapshots/7' };
     const chosen = chooseBackup({ clusterName: 'demo', source }, undefined);

@@ -852,6 +852,30 @@ spec:
                 storagePath:
                   description: The location of the stored backup.
                   type: string
+                earlierBackups:
+                  description: The newest three backups that earlier EtcdBackups of this name have stored, newest first. If this
+                    field is set, a restore of this EtcdBackup needs `spec.newest`.
+                  type: array
+                  items:
+                    description: A backup that an earlier EtcdBackup of the same name has stored.
+                    type: object
+                    required:
+                      - storagePath
+                      - revision
+                      - time
+                    properties:
+                      storagePath:
+                        description: The location of the stored backup.
+                        type: string
+                      revision:
+                        description: The revision.
+                        type: integer
+                        format: int64
+                      time:
+                        description: When the snapshot was taken, or when continuous backup received the change.
+                        type: string
+                        format: date-time
+                  x-kubernetes-list-type: atomic
                 etcdVersion:
                   description: The version of the etcd member that the snapshot was taken from.
                   type: string
@@ -948,8 +972,18 @@ spec:
                       type: string
                       format: date-time
                     predecessor:
-                      description: If the backup store has backups of another cluster with the same name, the ID of that cluster's
-                        newest backup history. Not set if this cluster was restored from those backups.
+                      description: If the backup store has backups of an earlier cluster with the same name, the ID of that
+                        cluster's newest backup history. Not set if this cluster was restored from the backups
+                        of another cluster.
+                      type: string
+                    otherPredecessors:
+                      description: The newest backup histories of further earlier clusters with the same name.
+                      type: array
+                      items:
+                        type: string
+                      x-kubernetes-list-type: atomic
+                    restoreError:
+                      description: Why a restore of the newest backups of this cluster would fail.
                       type: string
                     retentionError:
                       description: Why expired backups could not be deleted.
@@ -988,6 +1022,10 @@ spec:
                           parent:
                             description: The ID of the preceding backup history, if this history began with a restore or a volume
                               rollback.
+                            type: string
+                          replacedBy:
+                            description: The ID of the newest backup history that has replaced this one through a restore in place, a
+                              takeover or a rollback.
                             type: string
                           takeoverTime:
                             description: When a restore with `takeOver` replaced the cluster of this backup history.
