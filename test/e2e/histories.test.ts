@@ -9,7 +9,9 @@ import {
   keysOf,
   put,
   restore,
+  runSchedule,
   untilComplete,
+  untilPhase,
 } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import {
@@ -26,12 +28,6 @@ import { applyCluster, clusterOf, type TestCluster } from './support/test-cluste
 import { untilReason } from './support/wait-for-condition.ts';
 
 const LONG = { timeoutMs: 130_000 };
-
-async function runSchedule({ space: { kubectl } }: TestCluster, job: string): Promise<void> {
-  await kubectl.must(['wait', 'cronjob/nightly', '--for=create']);
-  await kubectl.must(['create', 'job', job, '--from=cronjob/nightly']);
-  await kubectl.must(['wait', `job/${job}`, '--for=condition=Complete', '--timeout=120s'], LONG);
-}
 
 /** Returns the commands in the message of a failed restore. */
 async function commandsOf({ space }: TestCluster, name: string): Promise<readonly string[]> {
@@ -96,7 +92,8 @@ e2eTest(
     await cluster.untilSettled({ size: 1 });
     await kubectl.must(['wait', 'cronjob/nightly', '--for=jsonpath={.spec.suspend}=false']);
     await kubectl.must(['create', '-f', '-'], { input: late });
-    await kubectl.must(['wait', 'job/late', '--for=condition=Failed', '--timeout=120s'], LONG);
+    await kubectl.must(['wait', 'etcdbackup/late', '--for=create', '--timeout=55s']);
+    await untilPhase(space, 'etcdbackup', 'late', 'Failed');
     assert.match(await kubectl.must(['get', 'etcdbackup', 'late', '-o=json']), /BackupClusterGone/);
 
     await runSchedule(cluster, 'next-night');

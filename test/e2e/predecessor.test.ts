@@ -1,7 +1,7 @@
 /** A GitOps tool re-creates a lost cluster without its data, and the backup schedule continues. */
 
 import assert from 'node:assert/strict';
-import { applyBackup, beginRestore, keysOf, put } from './support/backup-steps.ts';
+import { applyBackup, beginRestore, keysOf, put, runSchedule } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { eventView } from './support/event-view.ts';
 import { renewCertificates } from './support/program-pod.ts';
@@ -25,13 +25,9 @@ e2eTest(
       await kubectl.must(['wait', 'cronjob/nightly', '--for=create']);
       return cluster;
     };
-    const runSchedule = async (job: string): Promise<void> => {
-      await kubectl.must(['create', 'job', job, '--from=cronjob/nightly']);
-      await kubectl.must(['wait', `job/${job}`, '--for=condition=Complete', '--timeout=120s'], LONG);
-    };
     const lost = await applyFromGit();
     await put(lost, 'shop/kept', 'yes');
-    await runSchedule('night-1');
+    await runSchedule(lost, 'night-1');
     const { clusterID } = lost.status();
     await kubectl.must(
       ['delete', 'etcdbackups,etcdclusters', '--all', '--cascade=foreground', '--timeout=120s'],
@@ -44,8 +40,8 @@ e2eTest(
     await renewCertificates(cluster);
     const found = () => cluster.status().conditions?.find(({ type }) => type === 'PredecessorFound');
     const { message } = await view.until('the predecessor is reported before any backup', found);
-    await runSchedule('night-2');
-    await runSchedule('night-3');
+    await runSchedule(cluster, 'night-2');
+    await runSchedule(cluster, 'night-3');
     const terminal = openTerminal(testbed, testbed.folder);
     const { line, diagnosis } = await terminal.why(namespace, 'demo');
     assert.equal(diagnosis, 'PredecessorFound', line);

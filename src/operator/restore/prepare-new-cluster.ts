@@ -51,12 +51,7 @@ export async function prepareNewCluster(context: NewClusterContext): Promise<Des
   const { clusterTemplate, clusterOverrides, dryRun } = spec;
   const needsStore = clusterTemplate === undefined || dryRun || spec.restoreSecrets || spec.takeOver;
   if (needsStore && spec.upload === undefined && status.backup === undefined) {
-    // The Job needs only the settings for its own objects, such as image pull Secrets.
-    const { podTemplate = null, jobPodTemplate = null, commonMetadata = null } = clusterOverrides ?? {};
-    const security = { networkPolicy: valueAt(clusterOverrides, 'security.networkPolicy') === true };
-    const settings =
-      clusterTemplate ?? mergeTemplate({}, { podTemplate, jobPodTemplate, commonMetadata, security });
-    return runJob(context, 'inspect', typeof settings === 'string' ? {} : settings);
+    return runJob(context, 'inspect', clusterTemplate ?? inspectionSpecOf(context));
   }
   // A rehearsal stands for a takeover, unless it reads the snapshot of another tool, which has no age.
   const isFailover = spec.takeOver || (dryRun && status.backup?.dataAgeSeconds !== undefined);
@@ -73,6 +68,30 @@ export async function prepareNewCluster(context: NewClusterContext): Promise<Des
   return status.rehearsal
     ? verdictOf(context, status.rehearsal, template)
     : runJob(context, 'rehearse', template);
+}
+
+/**
+ * Returns the settings for the objects of the Job that reads the spec, such as image pull Secrets. They come from the
+ * overrides, and from the cluster that was backed up if it is in this namespace.
+ */
+function inspectionSpecOf({ deps, restore, backup: { pick } }: NewClusterContext): EtcdClusterSpec {
+  const path = pick.kind === 'named' ? pick.name : pick.kind === 'newest' ? pick.folder : '';
+  const name = `/${path}`.split(`/${restore.namespace}/`)[1]?.split('/')[0];
+  const original =
+    name === undefined ? undefined : deps.observe(`${restore.namespace}/${name}`)?.cluster.spec;
+  const [inherited, overrides] = [original, restore.spec.clusterOverrides].map((spec) => {
+    const fields = ['podTemplate', 'jobPodTemplate', 'commonMetadata'].map((field) => [
+      field,
+      valueAt(spec, field),
+    ]);
+    const networkPolicy = valueAt(spec, 'security.networkPolicy');
+    return {
+      ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)),
+      ...(typeof networkPolicy === 'boolean' && { security: { networkPolicy } }),
+    };
+  });
+  const spec = mergeTemplate(inherited, overrides);
+  return typeof spec === 'string' ? {} : spec;
 }
 
 async function runJob(

@@ -44,6 +44,23 @@ export async function applyBackup({ space, name }: TestCluster, backup: string, 
   await applyAll(space, [VOLUME, KEY, anObject('EtcdBackup', backup, spec)]);
 }
 
+/** Runs the schedule `nightly` now, and waits until the run has listed the store. A Job with an injected sidecar never completes. */
+export async function runSchedule({ space }: TestCluster, job: string): Promise<void> {
+  const { kubectl, view } = space;
+  await kubectl.must(['wait', 'cronjob/nightly', '--for=create']);
+  await kubectl.must(['create', 'job', job, '--from=cronjob/nightly']);
+  await kubectl.must(['wait', `etcdbackup/${job}`, '--for=create', '--timeout=55s']);
+  await untilComplete(space, 'etcdbackup', job);
+  await view.until(`the Pod of ${job} has finished`, () =>
+    view
+      .pods()
+      .every(
+        ({ name, containers }) =>
+          !name.startsWith(`${job}-`) || containers.some(({ state }) => state === 'terminated'),
+      ),
+  );
+}
+
 /** Creates an EtcdRestore and waits until it is complete. */
 export async function restore(space: TestNamespace, name: string, spec: object): Promise<void> {
   await beginRestore(space, name, spec);
@@ -99,7 +116,12 @@ export async function keysOf(
 ): Promise<Readonly<Record<string, string>>> {
   const end = `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
   const range = { key: base64(prefix), range_end: base64(end) };
-  const { kvs = [] } = v.parse(rangeSchema, JSON.parse(await callEtcd(cluster, '/v3/kv/range', range)));
+  // After a restore has replaced the Pod, DNS can give its old address for one more request.
+  const read = () => callEtcd(cluster, '/v3/kv/range', range);
+  const text = await read().catch((error) =>
+    /timed out/.test(String(error)) ? read() : Promise.reject(error),
+  );
+  const { kvs = [] } = v.parse(rangeSchema, JSON.parse(text));
   const plain = (each: string): string => Buffer.from(each, 'base64').toString();
   return Object.fromEntries(kvs.map(({ key, value }) => [plain(key), plain(value)]));
 }
