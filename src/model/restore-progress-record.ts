@@ -192,10 +192,13 @@ export function lineageOf(restores: RestoreRecord | undefined, clusterId: string
 /** Returns the lineage of the cluster that starts on `data`. A new cluster replaces only what it has taken over. */
 export function lineageAfter(
   { lineage }: RestoreRecord,
-  { from, since }: Transaction,
-  { parent, replaces: takenOver = [] }: PreparedData,
+  { kind, from, since }: Transaction,
+  data: PreparedData,
 ): Lineage & Required<Pick<Lineage, 'replaces'>> {
-  const earlier = lineage !== undefined && lineage.clusterId === from?.clusterId ? lineage.replaces : [];
-  const replaces = from === undefined ? takenOver : [...earlier, { id: from.clusterId, since }];
+  const before = lineage?.clusterId === from?.clusterId ? lineage : undefined;
+  // The data of a surviving member has the origin of its cluster, which may have stored no backup.
+  const parent = kind === 'Survivor' ? before?.parent : data.parent;
+  const replaces =
+    from === undefined ? (data.replaces ?? []) : [...(before?.replaces ?? []), { id: from.clusterId, since }];
   return { ...(parent !== undefined && { parent }), replaces: replaces.slice(-REPLACES_MAX) };
 }

@@ -215,6 +215,7 @@ export class BucketLife {
   ): void {
     const id = (0xa0 + ++this.#counter).toString(16) as EtcdId;
     const transaction = {
+      kind: isInPlace ? (data.parent ? 'Replace' : 'Survivor') : 'New',
       since: new Date(this.world.nowMs).toISOString(),
       ...(isInPlace && { from: { clusterId: cluster.etcd.clusterId } }),
     } as Transaction;

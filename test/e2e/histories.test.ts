@@ -14,6 +14,7 @@ import {
   untilPhase,
 } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
+import { renewCertificates } from './support/program-pod.ts';
 import {
   BACKED_UP,
   CURRENT,
@@ -90,6 +91,7 @@ e2eTest(
 
     const cluster = await applyCluster(testbed, { spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
+    await renewCertificates(cluster);
     await kubectl.must(['wait', 'cronjob/nightly', '--for=jsonpath={.spec.suspend}=false']);
     await kubectl.must(['create', '-f', '-'], { input: late });
     await kubectl.must(['wait', 'etcdbackup/late', '--for=create', '--timeout=55s']);
