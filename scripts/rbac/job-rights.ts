@@ -46,7 +46,7 @@ export function ofJob(
           ...call,
           name:
             call.name === object || (kind === 'backup' && !call.resource.startsWith('etcdbackups'))
-              ? OBJECT
+              ? `${OBJECT}${call.name?.endsWith('-formation') ? '-formation' : ''}`
               : call.name,
         },
       };

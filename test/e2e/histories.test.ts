@@ -23,12 +23,19 @@ import {
   readRestore,
   resultOf,
 } from './support/restore-steps.ts';
-import { startSharedStore } from './support/second-site.ts';
+import { OUTSIDE_STORE, startSharedStore } from './support/second-site.ts';
 import { openTerminal } from './support/terminal.ts';
 import { applyCluster, clusterOf, type TestCluster } from './support/test-cluster.ts';
+import type { Testbed } from './support/testbed.ts';
 import { untilReason } from './support/wait-for-condition.ts';
 
 const LONG = { timeoutMs: 130_000 };
+
+/** Reads keys through the plugin, because a restored cluster has no user for the clients of the tests. */
+async function keysIn(testbed: Testbed, cluster: string): Promise<readonly string[]> {
+  const command = `kubectl etcd -n ${testbed.space.namespace} shell ${cluster} -- get --prefix --keys-only shop/`;
+  return (await openTerminal(testbed, testbed.folder).type(command)).match(/shop\/\w+/g) ?? [];
+}
 
 /** Returns the commands in the message of a failed restore. */
 async function commandsOf({ space }: TestCluster, name: string): Promise<readonly string[]> {
@@ -110,7 +117,7 @@ e2eTest(
 
 e2eTest(
   'a printed failover follows a later restore, prepares its data once, and never runs twice',
-  { minutes: 12 },
+  { minutes: 12, lenient: OUTSIDE_STORE },
   async (testbed) => {
     const { space } = testbed;
     const { kubectl, namespace } = space;
@@ -144,10 +151,7 @@ e2eTest(
     await runSchedule(cluster, 'june');
     await restore(space, 'rehearsal', { ...spec, dryRun: true });
     await restore(space, 'failover', spec);
-    assert.deepEqual(await keysOf(clusterOf(testbed, space, 'heir'), 'shop/'), {
-      'shop/january': 'yes',
-      'shop/june': 'yes',
-    });
+    assert.deepEqual(await keysIn(testbed, 'heir'), ['shop/january', 'shop/june']);
     const started = '--field-selector=involvedObject.name=failover-restore,reason=SuccessfulCreate';
     assert.equal(
       (await kubectl.must(['get', 'events', started, '-o=name'])).trim().split('\n').length,
@@ -182,6 +186,6 @@ e2eTest(
     assert.match(await openTerminal(testbed, testbed.folder).type(command), /the cluster runs etcd 3\.5\./);
     const back = clusterOf(testbed, space, 'back');
     await back.untilSettled({ size: 1, version: 'v3.5.35' });
-    assert.deepEqual(await keysOf(back, 'shop/'), { 'shop/kept': 'yes' });
+    assert.deepEqual(await keysIn(testbed, 'back'), ['shop/kept']);
   },
 );

@@ -12,7 +12,13 @@ import { createRealApiClient, type RealApiClient, valueAt } from '../../support/
 import { e2eTest } from '../support/e2e-test.ts';
 import { createKubectl, type Kubectl } from '../support/kubectl.ts';
 import { openPage } from '../support/manual-page.ts';
-import { KUBE, startCluster, startForwarder, startSharedStore } from '../support/second-site.ts';
+import {
+  KUBE,
+  OUTSIDE_STORE,
+  startCluster,
+  startForwarder,
+  startSharedStore,
+} from '../support/second-site.ts';
 import { manifestOf } from '../support/test-cluster.ts';
 import type { Testbed } from '../support/testbed.ts';
 
@@ -224,7 +230,7 @@ async function rehearse(
 
 e2eTest(
   'a site is lost under load, fails over, returns, and gets its cluster back',
-  { minutes: 25, skip: KUBE ? undefined : 'QUORATE_E2E_KUBE is not set' },
+  { minutes: 25, lenient: OUTSIDE_STORE, skip: KUBE ? undefined : 'QUORATE_E2E_KUBE is not set' },
   async (testbed) => {
     const { signal, note, t } = testbed;
     const sites = await openSites(testbed);

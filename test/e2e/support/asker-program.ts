@@ -27,7 +27,7 @@ async function forward({ pathname, searchParams }: URL, body: string): Promise<s
   if (pathname !== '/ask') {
     return '{}';
   }
-  const client = clientOf(searchParams.get('host') ?? '');
+  const client = clientOf(searchParams.get('host') ?? '', searchParams.get('address') ?? undefined);
   for (let attempt = 1; ; attempt++) {
     try {
       return await client.ask(searchParams.get('path') ?? '/', JSON.parse(body), ASK_MS_MAX);
@@ -39,9 +39,9 @@ async function forward({ pathname, searchParams }: URL, body: string): Promise<s
   }
 }
 
-function clientOf(host: string): GatewayClient {
+function clientOf(host: string, address: string | undefined): GatewayClient {
   const user = password === undefined ? undefined : { name, password };
-  const client = clients.get(host) ?? new GatewayClient({ host, tlsFolder, user });
-  clients.set(host, client);
+  const client = clients.get(`${host} ${address}`) ?? new GatewayClient({ host, address, tlsFolder, user });
+  clients.set(`${host} ${address}`, client);
   return client;
 }

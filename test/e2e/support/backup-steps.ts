@@ -116,12 +116,7 @@ export async function keysOf(
 ): Promise<Readonly<Record<string, string>>> {
   const end = `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
   const range = { key: base64(prefix), range_end: base64(end) };
-  // After a restore has replaced the Pod, DNS can give its old address for one more request.
-  const read = () => callEtcd(cluster, '/v3/kv/range', range);
-  const text = await read().catch((error) =>
-    /timed out/.test(String(error)) ? read() : Promise.reject(error),
-  );
-  const { kvs = [] } = v.parse(rangeSchema, JSON.parse(text));
+  const { kvs = [] } = v.parse(rangeSchema, JSON.parse(await callEtcd(cluster, '/v3/kv/range', range)));
   const plain = (each: string): string => Buffer.from(each, 'base64').toString();
   return Object.fromEntries(kvs.map(({ key, value }) => [plain(key), plain(value)]));
 }

@@ -66,7 +66,8 @@ function clientRequester(cluster: ClusterRef): EtcdRequester {
       });
     }
     const host = `${pod}.${name}-peer.${space.namespace}.svc.cluster.local:${PORTS.client}`;
-    const query = new URLSearchParams({ host, path });
+    const address = space.view.pod(pod)?.ip;
+    const query = new URLSearchParams({ host, path, ...(address && { address }) });
     return testbed.access.askPod(
       { namespace: space.namespace, pod: asker, port: PROGRAM_PORT },
       { method: 'POST', path: `/ask?${query}`, json, timeoutMs: ASK_MS_MAX },

@@ -2,14 +2,19 @@
  * A client for etcd's JSON gateway that runs in a Pod. It adapts when the cluster enables or disables TLS or
  * authentication. The file can import only Node.js modules.
  */
+
+import { lookup as lookUp } from 'node:dns';
 import { existsSync, readFileSync } from 'node:fs';
-import { Agent, request as requestPlain } from 'node:http';
+import { Agent, type AgentOptions, request as requestPlain } from 'node:http';
 import { request as requestSecure, Agent as SecureAgent } from 'node:https';
+import type { LookupFunction } from 'node:net';
 import { join } from 'node:path';
 
 export type GatewayClientOptions = {
   /** Host and port. */
   readonly host: string;
+  /** The IP address to dial instead. After a Pod was replaced, DNS caches give its old address for a while. */
+  readonly address?: string | undefined;
   /** The directory in which the client certificate appears once the cluster has one. */
   readonly tlsFolder: string;
   /** The credentials to use if etcd requires authentication, or undefined for none. */
@@ -33,7 +38,7 @@ export class GatewayClient {
 
   constructor(options: GatewayClientOptions) {
     this.#options = options;
-    this.#way = plainConnection(options.host);
+    this.#way = plainConnection(options);
   }
 
   /** Returns the body of a 200 response. Any other outcome throws, and the next request uses a new connection. */
@@ -97,26 +102,31 @@ export class GatewayClient {
 
   /** Switches to a new connection. Alternates between TLS and plaintext if a client certificate exists. */
   #turn(): void {
-    const { host, tlsFolder } = this.#options;
+    const { tlsFolder } = this.#options;
     this.#way.agent.destroy();
     this.#token = undefined;
     const isSecureNext = this.#way.endpoint.protocol === 'http:' && existsSync(join(tlsFolder, 'tls.crt'));
-    this.#way = isSecureNext ? secureConnection(host, tlsFolder) : plainConnection(host);
+    this.#way = isSecureNext ? secureConnection(this.#options) : plainConnection(this.#options);
   }
 }
 
-function plainConnection(host: string): Connection {
-  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+function agentOptionsOf(address: string | undefined): AgentOptions {
+  const lookup: LookupFunction = (host, options, callback) => lookUp(address ?? host, options, callback);
+  return { keepAlive: true, maxSockets: 1, lookup };
+}
+
+function plainConnection({ host, address }: GatewayClientOptions): Connection {
+  const agent = new Agent(agentOptionsOf(address));
   return { endpoint: new URL(`http://${host}`), agent, request: requestPlain };
 }
 
 /** Returns a TLS connection. Reads the files each time, because certificates are renewed and CAs are rotated. */
-function secureConnection(host: string, tlsFolder: string): Connection {
+function secureConnection({ host, address, tlsFolder }: GatewayClientOptions): Connection {
   const read = (file: string): string => readFileSync(join(tlsFolder, file), 'utf8');
   const identity = { cert: read('tls.crt'), key: read('tls.key'), ca: read('ca.crt') };
   return {
     endpoint: new URL(`https://${host}`),
-    agent: new SecureAgent({ keepAlive: true, maxSockets: 1, ...identity }),
+    agent: new SecureAgent({ ...agentOptionsOf(address), ...identity }),
     request: requestSecure,
   };
 }

@@ -23,6 +23,7 @@ export type PodView = {
   readonly name: string;
   readonly uid: string;
   readonly node: string;
+  readonly ip?: string | undefined;
   readonly phase: string;
   readonly ready: boolean;
   readonly deleting: boolean;
@@ -61,6 +62,7 @@ const podSchema = v.object({
   status: v.optional(
     v.object({
       phase: optionalText,
+      podIP: optionalText,
       conditions: v.optional(v.array(v.object({ type: v.string(), status: v.string() })), []),
       initContainerStatuses: v.optional(v.array(containerSchema), []),
       containerStatuses: v.optional(v.array(containerSchema), []),
@@ -79,6 +81,7 @@ export function podView(object: unknown): PodView {
     name: metadata.name,
     uid: metadata.uid,
     node: spec.nodeName ?? '',
+    ...(status.podIP && { ip: status.podIP }),
     phase: status.phase ?? '',
     ready: conditions.some((each) => each.type === 'Ready' && each.status === 'True'),
     deleting: metadata.deletionTimestamp !== undefined,

@@ -137,3 +137,6 @@ export async function startForwarder({ t }: Testbed, listenHost: string, port: n
   await once(server, 'listening');
   return { address: `${listenHost}:${(server.address() as AddressInfo).port}`, pointTo };
 }
+
+/** The reason for a lenient namespace. */
+export const OUTSIDE_STORE = 'the proxy of a strict namespace denies the store outside the cluster';
