@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:97d5fd229f4f6b99b352da327d61210b5849b9cc56a6ddbd11ff0347f4e35621
+# Sources: sha256:7df4279f5f42b4a060015ff762eba4b19cdb33cc7395b5ced6259d4d8988bc3b
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -5565,10 +5565,10 @@ spec:
                     while one has other values. Requires `restoreType: New`. When absent: false."
                   type: boolean
                 takeOver:
-                  description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is
+                  description: "Declares that the restored cluster replaces the cluster that was backed up. Once the data is
                     verified, the restore writes a takeover mark to the backup store, and the old cluster then
-                    reports the condition `Superseded`. Requires `restoreType: New`, and write access to the
-                    backup store. With `dryRun`, the restore only checks that access. When absent: false."
+                    reports the condition `Superseded`. Requires write access to the backup store. A dry run
+                    writes no mark, and a rehearsal checks that access. When absent: false."
                   type: boolean
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
@@ -5823,11 +5823,12 @@ spec:
                     !has(self.upload)"
                   message: "a dry run of restoreType New reads a backup store, so it cannot use upload: remove dryRun, or use
                     restoreType Replace"
-                - rule: "!(has(self.clusterOverrides) || (has(self.restoreSecrets) && self.restoreSecrets) ||
-                    (has(self.takeOver) && self.takeOver)) || ((!has(self.restoreType) || self.restoreType ==
-                    'New') && !has(self.upload))"
-                  message: "clusterOverrides, restoreSecrets and takeOver apply only to a restore from a backup store into a new
-                    cluster: remove them, or use restoreType New with backupName or source"
+                - rule: "!(has(self.clusterOverrides) || (has(self.restoreSecrets) && self.restoreSecrets)) ||
+                    ((!has(self.restoreType) || self.restoreType == 'New') && !has(self.upload))"
+                  message: "clusterOverrides and restoreSecrets apply only to a restore from a backup store into a new cluster:
+                    remove them, or use restoreType New with backupName or source"
+                - rule: "!(has(self.takeOver) && self.takeOver) || has(self.backupName) || has(self.source)"
+                  message: "takeOver writes a mark to a backup store: remove takeOver, or set backupName or source"
                 - rule: "!has(self.clusterTemplate) || !has(self.clusterOverrides)"
                   message: "clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the
                     stored spec completely: remove one of them"

@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:97d5fd229f4f6b99b352da327d61210b5849b9cc56a6ddbd11ff0347f4e35621
+# Sources: sha256:7df4279f5f42b4a060015ff762eba4b19cdb33cc7395b5ced6259d4d8988bc3b
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

@@ -2032,10 +2032,10 @@ spec:
                     while one has other values. Requires `restoreType: New`. When absent: false."
                   type: boolean
                 takeOver:
-                  description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is
+                  description: "Declares that the restored cluster replaces the cluster that was backed up. Once the data is
                     verified, the restore writes a takeover mark to the backup store, and the old cluster then
-                    reports the condition `Superseded`. Requires `restoreType: New`, and write access to the
-                    backup store. With `dryRun`, the restore only checks that access. When absent: false."
+                    reports the condition `Superseded`. Requires write access to the backup store. A dry run
+                    writes no mark, and a rehearsal checks that access. When absent: false."
                   type: boolean
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
@@ -2290,11 +2290,12 @@ spec:
                     !has(self.upload)"
                   message: "a dry run of restoreType New reads a backup store, so it cannot use upload: remove dryRun, or use
                     restoreType Replace"
-                - rule: "!(has(self.clusterOverrides) || (has(self.restoreSecrets) && self.restoreSecrets) ||
-                    (has(self.takeOver) && self.takeOver)) || ((!has(self.restoreType) || self.restoreType ==
-                    'New') && !has(self.upload))"
-                  message: "clusterOverrides, restoreSecrets and takeOver apply only to a restore from a backup store into a new
-                    cluster: remove them, or use restoreType New with backupName or source"
+                - rule: "!(has(self.clusterOverrides) || (has(self.restoreSecrets) && self.restoreSecrets)) ||
+                    ((!has(self.restoreType) || self.restoreType == 'New') && !has(self.upload))"
+                  message: "clusterOverrides and restoreSecrets apply only to a restore from a backup store into a new cluster:
+                    remove them, or use restoreType New with backupName or source"
+                - rule: "!(has(self.takeOver) && self.takeOver) || has(self.backupName) || has(self.source)"
+                  message: "takeOver writes a mark to a backup store: remove takeOver, or set backupName or source"
                 - rule: "!has(self.clusterTemplate) || !has(self.clusterOverrides)"
                   message: "clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the
                     stored spec completely: remove one of them"

@@ -25,9 +25,12 @@ export class Successions {
     );
   }
 
-  /** Returns when one of `histories` replaced `history`, or Infinity. */
+  /** Returns when `history` was replaced on the way to one of `histories`, or Infinity. */
   replacedAtMs(history: RevisionHistory, histories: Histories): number {
-    const own = this.#all.filter(({ earlier, later }) => earlier === history && histories.includes(later));
+    const own = this.#all.filter(
+      ({ earlier, later }) =>
+        earlier === history && this.withLater([later]).some((each) => histories.includes(each)),
+    );
     return Math.min(...own.map(({ sinceMs }) => sinceMs));
   }
 
@@ -136,10 +139,20 @@ export function isSameCluster(a: RevisionHistory, b: RevisionHistory): boolean {
   return a.folder === b.folder && a.clusterUids.some((uid) => b.clusterUids.includes(uid));
 }
 
-/** Returns when a history became the current one of its cluster. */
+/** Returns when a history became the current one of its cluster, or else the time of its first snapshot. */
 export function currentSinceMsOf(history: RevisionHistory): number {
-  const { since } = (history.timeline === 1 && history.replaces?.at(-1)) || {};
-  return since === undefined ? sinceMsOf(history) : Date.parse(since);
+  const { timeline, replaces } = history;
+  if (timeline > 1 || replaces === undefined) {
+    return sinceMsOf(history);
+  }
+  const since = replaces.at(-1)?.since;
+  return since === undefined ? Math.min(sinceMsOf(history), createdAtMsOf(history)) : Date.parse(since);
+}
+
+/** Returns when the EtcdCluster of a history was created, or Infinity if no manifest says so. */
+export function createdAtMsOf({ snapshots }: RevisionHistory): number {
+  const createdAt = snapshots.find(isUsable)?.manifest.cluster.createdAt;
+  return createdAt === undefined ? Infinity : Date.parse(createdAt);
 }
 
 /** Returns whether no client had written to the cluster at its last backup. */

@@ -17,6 +17,8 @@ import { countOf, segmentDirectoryOf } from './segment-names.ts';
 import { justBefore, RUN_SEGMENTS_MAX } from './segment-runs.ts';
 
 const INDEX_FORMAT = 1;
+/** A writer drops the fields of a manifest that its layout does not have. */
+const LAYOUT = 4;
 
 /** Indexes are numbered downward, so that a listing starts with the newest. The directory sorts before the segments. */
 const NAME = /\/catalog\/(?<number>[0-9]{10})\.json\.zst$/;
@@ -35,6 +37,7 @@ const integer = v.pipe(v.number(), v.safeInteger());
 /** Names are relative to the directory of the history. */
 const indexSchema = v.object({
   format: v.literal(INDEX_FORMAT),
+  layout: v.optional(integer, 3),
   after: v.object({ changes: v.string(), segments: v.string() }),
   /** Name, first revision, last revision, time, number of objects, whether late, and key ID. */
   runs: v.array(
@@ -58,7 +61,7 @@ export async function readIndex(
     try {
       const packed = await buffer(await store.read(name, signal));
       const json = zstdDecompressSync(packed, { maxOutputLength: INDEX_BYTES_MAX }).toString();
-      const { after, runs, manifests } = v.parse(indexSchema, JSON.parse(json));
+      const { layout, after, runs, manifests } = v.parse(indexSchema, JSON.parse(json));
 
       return {
         after: eachDirectory((kind) => `${directory}${after[kind]}`),
@@ -71,7 +74,9 @@ export async function readIndex(
           keyId,
           ...(count > 1 ? { count } : {}),
         })),
-        manifests: manifests.map((manifest) => locateManifest(manifest, `${directory}snapshots/`)),
+        manifests: (layout < LAYOUT ? [] : manifests).map((manifest) =>
+          locateManifest(manifest, `${directory}snapshots/`),
+        ),
       };
     } catch (error) {
       if (signal.aborted || (error instanceof StoreError && error.isTransient)) {
@@ -151,6 +156,7 @@ export async function writeIndex(
   const directory = `${folder}${id}/`;
   const content: v.InferInput<typeof indexSchema> = {
     format: INDEX_FORMAT,
+    layout: LAYOUT,
     after: eachDirectory((kind) => after[kind].slice(directory.length)),
     runs: runs.map(({ name, first, last, lastSeenAtMs, count = 1, isLate, keyId }) => [
       name.slice(directory.length),

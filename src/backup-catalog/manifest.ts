@@ -50,6 +50,8 @@ export const manifestSchema = v.object({
     parent: v.exactOptional(v.string()),
     /** Empty for a new cluster and for a copy. Absent if the lineage is unknown, as in layouts 1 to 3. */
     replaces: v.exactOptional(replacesSchema),
+    /** When the EtcdCluster was created. */
+    createdAt: v.exactOptional(v.pipe(v.string(), v.isoTimestamp())),
     /** The time of the first snapshot of this history, which retention may have deleted. */
     since: v.exactOptional(v.pipe(v.string(), v.isoTimestamp())),
   }),
@@ -102,6 +104,8 @@ export type BackupManifest = Readonly<v.InferOutput<typeof manifestSchema>>;
 export const documentsSchema = v.object({
   /** When they were read from Kubernetes. */
   time: v.pipe(v.string(), v.isoTimestamp()),
+  /** The numbers of the newest documents of each series at that time. */
+  numbers: v.exactOptional(v.object({ spec: count, secrets: v.exactOptional(count) })),
   /** The bytes of each document; see `cluster-documents.ts`. */
   spec: v.pipe(v.string(), v.base64()),
   secrets: v.exactOptional(v.pipe(v.string(), v.base64())),

@@ -5,6 +5,7 @@
 
 import { REVISION_MARGIN } from '../model/restore-revision-bump.ts';
 import {
+  createdAtMsOf,
   currentSinceMsOf,
   isEmpty,
   isSameCluster,
@@ -112,13 +113,24 @@ function scopeOf(stored: Histories, request: HistoryRequest): Scope {
   const chain = successions.withEarlier(successions.withLater(own)).filter((each) => regular.includes(each));
   const sources = sourcesOf(chain, regular, successions);
   const histories = preferring([...chain, ...sources], (each) => !isEmpty(each));
-  const chainSinceMs = Math.min(...chain.filter((each) => histories.includes(each)).map(currentSinceMsOf));
   const untilMsOf = (each: RevisionHistory): number => {
-    const children = sources.filter(({ parent }) => parent === each.id).map(currentSinceMsOf);
-    const copiedAtMs = sources.includes(each) ? Math.min(chainSinceMs, ...children) : Infinity;
+    const heirs = [
+      ...chain.filter((other) => histories.includes(other)),
+      ...sources.filter(({ parent }) => parent === each.id),
+    ];
+    const copiedAtMs = sources.includes(each) ? copiedAtMsOf(each, heirs) : Infinity;
     return Math.min(copiedAtMs, successions.replacedAtMs(each, histories));
   };
   return { histories, successions, own, untilMsOf };
+}
+
+/** Returns when the first of `heirs` was created. If that is unknown, `source` counts only up to its last backup. */
+function copiedAtMsOf(source: RevisionHistory, heirs: Histories): number {
+  const createdAtMs = Math.min(...heirs.map(createdAtMsOf));
+  return Math.min(
+    createdAtMs === Infinity ? endMsOf(source) + 1 : createdAtMs,
+    ...heirs.map(currentSinceMsOf),
+  );
 }
 
 /** An archive also knows the history of a cluster that has adopted its volumes, and has taken no snapshot yet. */

@@ -198,7 +198,9 @@ export function lineageAfter(
   const before = lineage?.clusterId === from?.clusterId ? lineage : undefined;
   // The data of a surviving member has the origin of its cluster, which may have stored no backup.
   const parent = kind === 'Survivor' ? before?.parent : data.parent;
-  const replaces =
-    from === undefined ? (data.replaces ?? []) : [...(before?.replaces ?? []), { id: from.clusterId, since }];
+  const replaces = [
+    ...(data.replaces ?? []),
+    ...(from === undefined ? [] : [...(before?.replaces ?? []), { id: from.clusterId, since }]),
+  ];
   return { ...(parent !== undefined && { parent }), replaces: replaces.slice(-REPLACES_MAX) };
 }

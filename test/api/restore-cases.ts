@@ -86,7 +86,6 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
   }),
   ...casesOf<EtcdRestoreSpec>('options-of-a-new-cluster', {
     invalid: [
-      { ...PLAIN, restoreType: 'Replace', takeOver: true },
       { ...PLAIN, restoreType: 'Replace', restoreSecrets: true },
       { ...UPLOADED, clusterOverrides: { size: 1 } },
     ],
@@ -94,6 +93,10 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
       { ...PLAIN, takeOver: true, restoreSecrets: true, clusterOverrides: { size: 1 } },
       { ...PLAIN, restoreType: 'Replace', takeOver: false },
     ],
+  }),
+  ...casesOf<EtcdRestoreSpec>('takeover-of-a-backup', {
+    invalid: [{ ...UPLOADED, takeOver: true }],
+    valid: [{ ...PLAIN, restoreType: 'Replace', takeOver: true }],
   }),
   ...cronCases<EtcdRestoreSpec>('rehearsal', (schedule) => ({ ...REHEARSAL, schedule })),
   ...casesOf<EtcdRestoreSpec>('max-data-age-is-a-time-span', {

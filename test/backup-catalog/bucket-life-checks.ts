@@ -182,7 +182,7 @@ async function checkTime(life: BucketLife, choice: number, tally: Tally): Promis
   const stored = storedIn(life, store, folder);
   const period = periods[choice % periods.length] ?? assert.fail();
   const timeMs = period.sinceMs + 1_800_000;
-  if (timeMs < world.nowMs && period.cause !== 'creation' && stored.includes(period.etcd)) {
+  if (timeMs < world.nowMs && stored.includes(period.etcd)) {
     const time = new Date(timeMs).toISOString();
     const byTime = await restore(life, store, () => ({ kind: 'newest', folder, untilMs: timeMs }));
     judge(`the directory at ${time}`, byTime, [period.etcd], false, tally);

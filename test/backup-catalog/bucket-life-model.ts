@@ -50,6 +50,7 @@ export type Step = {
 export type Cluster = {
   readonly uid: string;
   readonly namespace: string;
+  readonly createdAt: string;
   etcd: ModelEtcd;
   generation: number;
   record?: RestoreRecord;
@@ -124,15 +125,16 @@ export class BucketLife {
 
   #create(namespace: string): Cluster {
     const id = (0xa0 + ++this.#counter).toString(16);
-    return { uid: `uid-${id}`, namespace, etcd: new ModelEtcd(id), generation: 1, status: {} };
+    const createdAt = timestampOf(this.world.nowMs);
+    return { uid: `uid-${id}`, namespace, createdAt, etcd: new ModelEtcd(id), generation: 1, status: {} };
   }
 
   #use(cluster: Cluster, cause: Period['cause']): void {
     this.periods.push({ sinceMs: this.world.nowMs, etcd: cluster.etcd, cluster, cause });
   }
 
-  #identityOf({ uid, generation, etcd, record }: Cluster): BackupWorld['cluster'] {
-    return { uid, generation, id: etcd.clusterId, ...lineageOf(record, etcd.clusterId) };
+  #identityOf({ uid, generation, createdAt, etcd, record }: Cluster): BackupWorld['cluster'] {
+    return { uid, generation, createdAt, id: etcd.clusterId, ...lineageOf(record, etcd.clusterId) };
   }
 
   /** Makes `cluster` the one that the Pods of the world connect to. */

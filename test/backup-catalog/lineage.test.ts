@@ -2,13 +2,23 @@
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { isUsable } from '../../src/backup-catalog/backup-revision-history.ts';
+import { isIndexName, nextIndexOf, writeIndex } from '../../src/backup-catalog/history-index.ts';
 import { writeTakeover } from '../../src/backup-catalog/takeover-marks.ts';
 import { chooseSnapshotAndChanges } from '../../src/jobs/restore/choose-snapshot-and-changes.ts';
+import { takeOver } from '../../src/jobs/restore/take-over.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { lineageOf, type Replacement, type RestoreRecord } from '../../src/model/restore-progress-record.ts';
+import {
+  lineageAfter,
+  lineageOf,
+  type Replacement,
+  type RestoreRecord,
+} from '../../src/model/restore-progress-record.ts';
 import { timestampOf } from '../../src/runtime/timestamp.ts';
 import { BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../jobs/support/model-etcd.ts';
+import { aRunningArchive } from '../jobs/support/running-archive.ts';
 
 const NEVER = new AbortController().signal;
 const RESTORED = 2_000_000_000n;
@@ -119,6 +129,29 @@ for (const isRecorded of [true, false]) {
       await assert.rejects(world.plan({ untilRevision: 2 }), { code: 'HISTORY_AMBIGUOUS' });
     });
 
+    it('a time before the first backup of a cluster is not taken from its source', async () => {
+      const world = await aProductionCluster();
+      const earlierMs = world.nowMs - 1_000;
+      await world.pass(10);
+      const created = isRecorded && { createdAt: timestampOf(world.nowMs) };
+      const untilMs = world.nowMs + 60_000;
+      await start(world, 'b2', { uid: 'restored', generation: 1, parent: 'a1', ...created });
+      assert.equal(await world.names({ clusterUid: 'restored', untilMs: earlierMs }), 'a1');
+      await assert.rejects(world.plan({ clusterUid: 'restored', untilMs }), { code: 'POINT_MISSING' });
+      if (isRecorded) {
+        await assert.rejects(world.plan({ untilMs }), { code: 'HISTORY_AMBIGUOUS' });
+      }
+    });
+
+    it('a history with only a safety backup links the histories around it', async () => {
+      const world = await aProductionCluster();
+      world.etcd = new ModelEtcd('b2', RESTORED);
+      world.cluster = { uid: 'production', generation: 2, parent: 'a1' };
+      await world.safetyBackUp();
+      await start(world, 'c3', { uid: 'production', generation: 3 }, replacing(world, { id: 'b2' }));
+      assert.equal(await world.names({ clusterUid: 'production' }), 'c3');
+    });
+
     it('a mark that has expired still counts while the old cluster has a backup from its time', async () => {
       const world = await aProductionCluster();
       await mark(world);
@@ -130,6 +163,45 @@ for (const isRecorded of [true, false]) {
     });
   });
 }
+
+it('a restore in place takes over from a predecessor, and never from its own cluster', async () => {
+  const world = new BackupWorld();
+  world.cluster = { uid: 'deleted', generation: 1, replaces: [] };
+  await world.put('a1');
+  const manifest = await world.backUp();
+  const request = { author: 'a test', specDigest: '', time: timestampOf(world.nowMs) };
+  const restored = { manifest, revision: 2 };
+  assert.deepEqual(await takeOver(world.store, restored, { ...request, ownUid: 'deleted' }, NEVER), []);
+
+  const replaces = await takeOver(world.store, restored, { ...request, ownUid: 'new' }, NEVER);
+  const transaction = { kind: 'Replace', from: { clusterId: 'e5' }, since: request.time };
+  const lineage = lineageAfter({} as never, transaction as never, { parent: 'a1', replaces } as never);
+  [world.etcd, world.cluster] = [new ModelEtcd('b2', RESTORED), { uid: 'new', generation: 2, ...lineage }];
+  await world.put('b2');
+  await world.backUp();
+  assert.equal(await world.names(), 'b2');
+});
+
+it('does not use the manifests in an index of an earlier release, which lack the lineage', async (t) => {
+  const world = await aRunningArchive(t);
+  await world.put('a');
+  await world.put('b');
+  await world.stopArchive();
+  const [history = assert.fail()] = await world.histories();
+  await writeIndex(
+    world.store,
+    history,
+    nextIndexOf(history, { floor: 0n, margin: 1 }) ?? assert.fail(),
+    NEVER,
+  );
+
+  const [name, object] = [...world.memory.objects].find(([each]) => isIndexName(each)) ?? assert.fail();
+  const earlier = JSON.stringify(JSON.parse(String(zstdDecompressSync(object.bytes))), (key, value) =>
+    ['layout', 'isBase'].includes(key) ? undefined : value,
+  );
+  world.memory.objects.set(name, { ...object, bytes: zstdCompressSync(earlier) });
+  assert.equal((await world.histories())[0]?.snapshots.find(isUsable)?.manifest.isBase, true);
+});
 
 it('the lineage is unknown only if an earlier release has restored the cluster', () => {
   const finished = { outcome: 'Completed', data: { clusterId: 'b2', parent: 'a1' } };

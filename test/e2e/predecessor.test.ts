@@ -53,10 +53,14 @@ e2eTest(
     await beginRestore(space, 'guess', { ...REPLACE, backupName: 'nightly' });
     assert.equal(await resultOf(space, 'guess'), 'Failed HistoryAmbiguous');
     const command = /kubectl etcd restore .*$/.exec(message)?.[0] ?? assert.fail(message);
-    await terminal.type(command, 'demo');
+    await terminal.type(`${command} --take-over`, 'demo');
     await cluster.untilSettled({ size: 1 });
     assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes' });
     await view.until('the predecessor is no longer reported', () => found() === undefined);
+
+    await runSchedule(cluster, 'night-4');
+    const directory = `restore demo --backup ${namespace}/demo/ --yes`;
+    await terminal.type(`kubectl etcd -n ${namespace} ${directory}`);
   },
 );
 

@@ -138,20 +138,10 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
   await testbed
     .client()
     .send('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, { metadata: { name: 'access' }, stringData });
-  const restore = (...flags: string[]) =>
-    testbed.type(
-      t,
-      'editor',
-      'restore',
-      'copy',
-      '--from=s3://backups',
-      '--credentials-secret=access',
-      '--dry-run',
-      '--history=a1',
-      ...flags,
-    );
+  const request = ['restore', 'copy', '--from=s3://backups', '--credentials-secret=access', '--history=a1'];
+  const restore = (...flags: string[]) => testbed.type(t, 'editor', ...request, '--dry-run', ...flags);
 
-  await t.test('the manifest has the stored spec with the overrides', async () => {
+  await t.test('a printed manifest has only what the user gave', async () => {
     const { stdout, stderr } = await restore(
       '--key-secret=access',
       '--overrides={storage: {storageClassName: west}}',
@@ -159,18 +149,20 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
       'yaml',
     );
     assert.match(stderr, /History a1: path team\/demo\/.* taken over at 2026/);
-    const { clusterTemplate, history, restoreSecrets, source, takeOver } = parse(stdout).spec;
-    assert.deepEqual(
-      [
-        clusterTemplate.size,
-        clusterTemplate.storage.storageClassName,
-        history,
-        restoreSecrets,
-        source.path,
-        takeOver,
-      ],
-      [5, 'west', 'a1', true, FOLDER, undefined],
-    );
+    const { source, ...spec } = parse(stdout).spec;
+    assert.equal(source.path, FOLDER);
+    assert.deepEqual(spec, {
+      clusterName: 'copy',
+      clusterOverrides: { storage: { storageClassName: 'west' } },
+      history: 'a1',
+      restoreSecrets: true,
+    });
+  });
+
+  await t.test('a restore that starts at once has the spec that its plan has shown', async () => {
+    const flags = ['--key-secret=access', '--yes', '--no-wait', '-o', 'yaml'];
+    const { stdout } = await testbed.type(t, 'editor', ...request, ...flags);
+    assert.equal(parse(stdout).spec.clusterTemplate.size, 5);
   });
 
   await t.test('the plan lists the Secrets that are not restored', async () => {
@@ -186,7 +178,7 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
       [[], /is encrypted with key \w+, but no key was provided/],
       [
         ['--key-secret=access', '--take-over'],
-        /has no directory for a cluster named copy\. Select one with --backup: "team\/demo\/"/,
+        /has no directory for a cluster named copy\. Select one:\n.* --backup team\/demo\//,
       ],
       [['--key-secret=none'], /the Secret none does not exist/],
       [['--key-secret=access', '--overrides={sise: 3}'], /"spec.sise" is not a field/],
@@ -195,9 +187,5 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
     ] as const) {
       assert.match((await restore(...flags)).stderr, expected);
     }
-    assert.match(
-      (await testbed.type(t, 'editor', 'restore', 'copy', '--take-over')).stderr,
-      /--take-over applies only .* add --from/,
-    );
   });
 });

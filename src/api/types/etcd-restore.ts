@@ -93,9 +93,9 @@ export interface EtcdRestoreSpec {
    */
   readonly restoreSecrets?: boolean;
   /**
-   * Declares that the new cluster replaces the cluster that was backed up. Once the data is verified, the restore
+   * Declares that the restored cluster replaces the cluster that was backed up. Once the data is verified, the restore
    * writes a takeover mark to the backup store, and the old cluster then reports the condition `Superseded`. Requires
-   * `restoreType: New`, and write access to the backup store. With `dryRun`, the restore only checks that access.
+   * write access to the backup store. A dry run writes no mark, and a rehearsal checks that access.
    * @assumed false
    */
   readonly takeOver?: boolean;

@@ -87,12 +87,19 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
   {
     name: 'options-of-a-new-cluster',
     field: 'spec',
-    cel: `!(has(self.clusterOverrides) || ${celIsTrue('restoreSecrets')} || ${celIsTrue('takeOver')}) || (${CEL_IS_NEW} && !has(self.upload))`,
+    cel: `!(has(self.clusterOverrides) || ${celIsTrue('restoreSecrets')}) || (${CEL_IS_NEW} && !has(self.upload))`,
     isSatisfied: ({ spec }) =>
-      !(spec.clusterOverrides !== undefined || spec.restoreSecrets || spec.takeOver) ||
+      !(spec.clusterOverrides !== undefined || spec.restoreSecrets) ||
       (spec.restoreType !== 'Replace' && spec.upload === undefined),
     message:
-      'clusterOverrides, restoreSecrets and takeOver apply only to a restore from a backup store into a new cluster: remove them, or use restoreType New with backupName or source',
+      'clusterOverrides and restoreSecrets apply only to a restore from a backup store into a new cluster: remove them, or use restoreType New with backupName or source',
+  },
+  {
+    name: 'takeover-of-a-backup',
+    field: 'spec',
+    cel: `!${celIsTrue('takeOver')} || has(self.backupName) || has(self.source)`,
+    isSatisfied: ({ spec }) => !spec.takeOver || (spec.backupName ?? spec.source) !== undefined,
+    message: 'takeOver writes a mark to a backup store: remove takeOver, or set backupName or source',
   },
   {
     name: 'template-or-overrides',

@@ -43,6 +43,7 @@ const SCHEMAS = {
 
 type Kind = keyof typeof SCHEMAS;
 export type Content<K extends Kind> = v.InferOutput<(typeof SCHEMAS)[K]>;
+export type StoredDocument<K extends Kind> = { readonly content: Content<K>; readonly number: number };
 
 type DocumentPlace = KeyedStore & {
   /** The directory with the backups of all clusters of this name. */
@@ -50,14 +51,17 @@ type DocumentPlace = KeyedStore & {
   readonly clusterUid: string;
 };
 
-/** Stores what `update` makes of the newest document, unless that changes nothing. @throws StoreError */
+/**
+ * Stores what `update` makes of the newest document, unless that changes nothing. Returns the newest document.
+ * @throws StoreError
+ */
 export async function storeDocument<K extends Kind>(
   place: DocumentPlace,
   kind: K,
   update: (before: Content<K> | undefined) => Content<K>,
   signal: AbortSignal,
   nowMs = Date.now(),
-): Promise<Content<K>> {
+): Promise<StoredDocument<K>> {
   const { store, key } = place;
   const all = await listDocuments(place, kind, signal);
   const own = all.filter(({ keyId }) => keyId === key?.id);
@@ -70,7 +74,7 @@ export async function storeDocument<K extends Kind>(
 
   const content = update(newest?.content);
   if (newest?.name === own.at(-1)?.name && JSON.stringify(newest?.content) === JSON.stringify(content)) {
-    return content;
+    return { content, number: all.at(-1)?.number ?? 0 };
   }
 
   const number = Math.max(Math.floor(nowMs / 1_000), (all.at(-1)?.number ?? 0) + 1);
@@ -84,7 +88,7 @@ export async function storeDocument<K extends Kind>(
     // An object lock can protect old documents.
     await store.remove(name, signal).catch(() => undefined);
   }
-  return content;
+  return { content, number };
 }
 
 /** Returns the bytes of a document. @throws Error if it is too large */
@@ -104,12 +108,20 @@ export async function sealDocument<K extends Kind>(
 
 /** Returns the documents for a manifest. */
 export async function snapshotDocumentsOf(
-  { spec, secrets }: { readonly spec: Content<'spec'>; readonly secrets: Content<'secrets'> | undefined },
+  {
+    spec,
+    secrets,
+    numbers,
+  }: Pick<SnapshotDocuments, 'numbers'> & {
+    readonly spec: Content<'spec'>;
+    readonly secrets: Content<'secrets'> | undefined;
+  },
   key: BackupKey | undefined,
   nowMs: number,
 ): Promise<SnapshotDocuments> {
   return {
     time: new Date(nowMs).toISOString(),
+    ...(numbers && { numbers }),
     spec: (await sealDocument('spec', spec, key)).toString('base64'),
     ...(secrets && { secrets: (await sealDocument('secrets', secrets, key)).toString('base64') }),
   };
@@ -124,7 +136,7 @@ export async function readDocumentsSince<K extends Kind>(
   kind: K,
   { manifest, untilMs }: { readonly manifest: BackupManifest; readonly untilMs: number },
   signal: AbortSignal,
-): Promise<{ readonly own: Content<K> | undefined; readonly later: Content<K> | undefined }> {
+): Promise<{ readonly own?: Content<K>; readonly later: Content<K> | undefined }> {
   const { store, key } = place;
   const isTrusted = (manifest.encryption === null) === (key === undefined);
   const documents = isTrusted ? await readSnapshotDocuments(store, manifest, signal) : undefined;
@@ -132,11 +144,13 @@ export async function readDocumentsSince<K extends Kind>(
   if (documents === undefined || text === undefined) {
     const stored =
       (await readDocument(place, kind, signal, [0, untilMs])) ?? (await readDocument(place, kind, signal));
-    return { own: stored?.content, later: undefined };
+    return { later: stored?.content };
   }
 
   const title = `the ${kind} of ${store.place}${manifest.stored.name}`;
-  const sinceMs = Math.floor(Date.parse(documents.time) / 1_000) * 1_000;
+  // An earlier release gives a change the next number, whatever the time.
+  const next = (documents.numbers?.[kind] ?? Infinity) + 1;
+  const sinceMs = Math.min(next, Math.floor(Date.parse(documents.time) / 1_000)) * 1_000;
   return {
     own: await openDocument(kind, Buffer.from(text, 'base64'), key, title),
     later: (await readDocument(place, kind, signal, [sinceMs, untilMs]))?.content,

@@ -21,11 +21,16 @@ import { objectNamesOf } from '../../resources/object-names.ts';
 import { entriesForBackup } from '../../resources/read/observed-cluster.ts';
 import { isRevoked, readCluster } from '../../resources/read/parse-cluster-resource.ts';
 import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
-import { templateOf } from '../../resources/restore/cluster-template.ts';
+import { templateOf, withRunningVersion } from '../../resources/restore/cluster-template.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { type Content, snapshotDocumentsOf, storeDocument } from '../backup-format/cluster-documents.ts';
+import {
+  type Content,
+  type StoredDocument,
+  snapshotDocumentsOf,
+  storeDocument,
+} from '../backup-format/cluster-documents.ts';
 import type { KeyedStore } from '../backup-format/encryption.ts';
 import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
 import type { JobStatus } from '../job-runtime/status-writer.ts';
@@ -46,7 +51,8 @@ export class ClusterSync {
   /** The last status that each field manager wrote, and the last content that was stored, as JSON. */
   readonly #written = new Map<string, string>();
   #stored: StoredSpecStatus = {};
-  #secrets: Content<'secrets'> | undefined;
+  #spec: StoredDocument<'spec'> | undefined;
+  #secrets: StoredDocument<'secrets'> | undefined;
   #documents: SnapshotDocuments | undefined;
 
   constructor(deps: SyncDeps) {
@@ -79,8 +85,8 @@ export class ClusterSync {
   }
 
   /** Returns the documents for a snapshot. If Kubernetes does not respond, returns the last ones that were read. */
-  readonly documents = async (): Promise<SnapshotDocuments | undefined> => {
-    await this.#storeSpec();
+  readonly documents = async (version: string): Promise<SnapshotDocuments | undefined> => {
+    await this.#storeSpec(version);
     return this.#documents;
   };
 
@@ -144,12 +150,16 @@ export class ClusterSync {
     return {};
   }
 
-  async #storeSpec(): Promise<StoredSpecStatus> {
+  /** Stores the spec with the version that runs, and the Secrets. */
+  async #storeSpec(memberVersion?: string): Promise<StoredSpecStatus> {
     const { store, key, config, signal } = this.#deps;
     const place = { store, key, folder: backupFolderOf(config), clusterUid: config.cluster.uid };
     try {
       const readAtMs = Date.now();
-      const spec = { ...templateOf((await this.#readCluster()).spec) };
+      const cluster = await this.#readCluster();
+      const spec = { ...templateOf(cluster.spec) };
+      const running = memberVersion ?? cluster.status?.version ?? '';
+      const updateSpec = (before: Content<'spec'> | undefined) => withRunningVersion(spec, running, before);
       const desired = config.includesSecrets && key ? clientSecretsOf(config.cluster.name, spec) : undefined;
       const found = await this.#readSecrets(desired ?? []);
       // The stored copy of a Secret that was deleted by mistake can be the last one.
@@ -157,17 +167,24 @@ export class ClusterSync {
         Object.fromEntries(
           Object.entries({ ...before, ...found }).filter(([id]) => desired?.some((each) => each.id === id)),
         );
-      const seal = () =>
-        snapshotDocumentsOf({ spec, secrets: desired && update(this.#secrets) }, key, readAtMs);
+      const seal = () => {
+        const numbers = this.#spec && {
+          spec: this.#spec.number,
+          ...(this.#secrets && { secrets: this.#secrets.number }),
+        };
+        const secrets = desired && update(this.#secrets?.content);
+        const documents = { spec: updateSpec(this.#spec?.content), secrets, ...(numbers && { numbers }) };
+        return snapshotDocumentsOf(documents, key, readAtMs);
+      };
 
-      const content = JSON.stringify([spec, found]);
+      const content = JSON.stringify([spec, running, found]);
       this.#documents = await seal();
       if (this.#written.get('content') !== content) {
-        await storeDocument(place, 'spec', () => spec, signal);
+        this.#spec = await storeDocument(place, 'spec', updateSpec, signal);
         this.#secrets = desired && (await storeDocument(place, 'secrets', update, signal));
         this.#documents = await seal();
         this.#stored = desired
-          ? { secrets: desired.filter(({ id }) => this.#secrets?.[id]).map(({ name }) => name) }
+          ? { secrets: desired.filter(({ id }) => this.#secrets?.content[id]).map(({ name }) => name) }
           : {};
         this.#written.set('content', content);
       }

@@ -36,8 +36,8 @@ export type TakeBackupDeps = FindMemberDeps &
     readonly nameOf: (origin: SnapshotOrigin) => string;
     /** Returns the history that the backup continues. Without it, the backup starts timeline 1. */
     readonly continuityOf?: (source: SnapshotMember) => Promise<Pick<Continuity, 'history' | 'timeline'>>;
-    /** Returns the spec and the Secrets to store with the snapshot. */
-    readonly documents?: (() => Promise<SnapshotDocuments | undefined>) | undefined;
+    /** Returns the spec and the Secrets to store with the snapshot of a member that runs `version`. */
+    readonly documents?: ((version: string) => Promise<SnapshotDocuments | undefined>) | undefined;
     /** The wall clock. */
     readonly nowMs: () => number;
     /** Called with the chosen member before the snapshot starts. */
@@ -98,13 +98,13 @@ async function backUpMember(
   source: SnapshotMember,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const { name, namespace, uid, generation, parent, replaces } = cluster;
+  const { name, namespace, uid, generation, parent, replaces, createdAt } = cluster;
   const { schedule, isContinuous, isBase, purpose = 'OnDemand', takenBy } = cluster;
   const { clientUrl, clusterId: id, status } = source;
   requireCluster(cluster, id);
   deps.onMember?.(source);
   const { history, timeline = 1 } = (await deps.continuityOf?.(source)) ?? {};
-  const documents = await deps.documents?.();
+  const documents = await deps.documents?.(status.version);
 
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);
   if (snapshot.kind === 'unknown') {
@@ -125,6 +125,7 @@ async function backUpMember(
       ...(timeline === 1 ? {} : { timeline }),
       ...(parent === undefined ? {} : { parent }),
       ...(replaces && { replaces }),
+      ...(createdAt && { createdAt }),
       since: new Date(Math.min(takenAtMs, history ? sinceMsOf(history) : Infinity)).toISOString(),
     },
     schedule,

@@ -47,7 +47,8 @@ export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: L
   const [predecessor, ...others] = predecessorsOf(histories, own, cluster.parent).map(({ id }) => id);
   const viewer = { ...(keyIds && { keyIds, schedule: backup.name }), clusterUid: cluster.uid };
   const current = own.findLast(({ clusterId }) => clusterId === cluster.id);
-  const restoreError = current && keyIds && restoreErrorOf(current, { ...listing, keyIds }, backup.name);
+  const restoreError =
+    current && keyIds && restoreErrorOf(current, { ...listing, keyIds }, backup.name, cluster.uid);
 
   return {
     time: timestampOf(atMs),
@@ -67,17 +68,19 @@ export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: L
   };
 }
 
-/** Asks the selection of restores for the latest state of a history in which the schedule has stored something. */
+/** Makes the selection of a restore of the schedule. A takeover and a predecessor have their own conditions. */
 function restoreErrorOf(
   history: RevisionHistory,
   { location: place, histories, keyIds }: Required<Pick<Listing, 'location' | 'histories' | 'keyIds'>>,
   schedule: string,
+  clusterUid: string,
 ): string | undefined {
   const isStored =
     history.segments.length > 0 || history.snapshots.some((each) => each.schedule === schedule);
   try {
     if (isStored) {
-      selectLatest(histories, { place, keyIds, schedule, history: history.id });
+      const own = history.takeover ? { history: history.id } : { clusterUid, ignoresPredecessor: true };
+      selectLatest(histories, { place, keyIds, schedule, ...own });
     }
     return undefined;
   } catch (error) {

@@ -53,8 +53,8 @@ export async function inspectBackup(deps: InspectDeps, requested: BackupPick, si
   const readSpec = async () => {
     const { own, later } = (place && (await readDocumentsSince(place, 'spec', found, signal))) ?? {};
     const spec = later ?? own;
-    const mayBeUpgraded = untilMs === Infinity || spec?.['version'] !== own?.['version'];
-    return spec && withVersionOfBackup(spec, etcd.version, mayBeUpgraded);
+    // An earlier release stores the next version before the upgrade, and has no documents in its manifests.
+    return spec && withVersionOfBackup(spec, etcd.version, own !== undefined || untilMs === Infinity);
   };
   // Clients have the newest credentials, whichever point is restored.
   const readSecrets = async () => {

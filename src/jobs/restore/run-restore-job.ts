@@ -276,10 +276,11 @@ function takeoverRequestOf({
   restore,
   takeoverTime: time,
   specDigest,
+  ownUid,
 }: RestoreJobConfig): TakeoverRequest | undefined {
   return time === undefined
     ? undefined
-    : { author: `EtcdRestore ${restore.namespace}/${restore.name}`, specDigest, time };
+    : { author: `EtcdRestore ${restore.namespace}/${restore.name}`, specDigest, time, ownUid };
 }
 
 /** Returns the clusters that this restore replaces by a takeover. */

@@ -21,6 +21,8 @@ export type TakeoverRequest = {
   readonly specDigest: string | undefined;
   /** When the EtcdRestore was created. */
   readonly time: string;
+  /** The EtcdCluster that is restored in place, which must not mark itself. */
+  readonly ownUid?: string | undefined;
 };
 
 class TakeoverError extends Error {
@@ -100,7 +102,7 @@ async function refuseRepetition(
 export async function takeOver(
   store: BackupStoreClient,
   { manifest, revision }: { readonly manifest: BackupManifest | undefined; readonly revision: number },
-  { time, author, specDigest }: TakeoverRequest,
+  { time, author, specDigest, ownUid = '' }: TakeoverRequest,
   signal: AbortSignal,
 ): Promise<Replacement[]> {
   const { folder, id, clusterId } = placeOf(manifest);
@@ -108,9 +110,10 @@ export async function takeOver(
     (each) => each.folder === folder,
   );
   const successions = new Successions(histories);
-  const current = successions.unreplaced(successions.withLater(histories.filter((each) => each.id === id)));
+  const last = successions.unreplaced(successions.withLater(histories.filter((each) => each.id === id)));
+  const current = last.filter(({ clusterUids }) => !clusterUids.includes(ownUid));
 
-  const clusterIds = new Set(current.length === 0 ? [clusterId] : current.map((each) => each.clusterId));
+  const clusterIds = new Set(last.length === 0 ? [clusterId] : current.map((each) => each.clusterId));
   for (const clusterID of clusterIds) {
     await writeTakeover(store, folder, { clusterID, time, revision, specDigest }, author, signal);
   }

@@ -60,6 +60,7 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
     catalog?.otherPredecessors &&
       `The backup histories ${catalog.otherPredecessors.join(', ')} are from further clusters of this name; compare them with \`kubectl etcd backups ${spec.clusterName} -n ${namespace}\`.`,
     `To ignore those backups, run \`kubectl -n ${namespace} annotate --overwrite etcdbackup ${name} ${IGNORE_PREDECESSOR_ANNOTATION}=${id}\`.`,
+    'If that cluster no longer exists, add --take-over to the next command, so that later restores know its successor.',
     `To restore them, run: kubectl etcd restore ${spec.clusterName} -n ${namespace} --backup ${name} --history ${id}`,
   ]
     .filter(Boolean)

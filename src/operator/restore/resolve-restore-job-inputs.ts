@@ -84,7 +84,10 @@ export function resolveRestore({
     serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
     templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
     isReplacing: spec.restoreType === 'Replace',
-    options: { ...optionsOf(restore), ...('stage' in observed && { stage: observed.stage }) },
+    options: {
+      ...optionsOf(restore),
+      ...('stage' in observed ? { stage: observed.stage } : spec.takeOver && { ownUid: observed.uid }),
+    },
     resources: spec.resources,
     ...restoreInputsOf(target, active, options),
     cluster: {
@@ -103,11 +106,12 @@ export function resolveRestore({
 }
 
 function optionsOf({ spec, status, createdAtMs }: CachedRestore): ResolvedRestore['options'] {
+  const takesOver = spec.takeOver && (!spec.dryRun || isRehearsal(spec));
   const usesStoredSpec = status.backup !== undefined && spec.clusterTemplate === undefined;
   return {
     ...(isRehearsal(spec) && { rehearsedSinceMs: createdAtMs }),
     ...(spec.restoreSecrets && { restoresSecrets: true }),
-    ...(spec.takeOver && { takeoverTime: timestampOf(createdAtMs), specDigest: specDigestOf(spec) }),
+    ...(takesOver && { takeoverTime: timestampOf(createdAtMs), specDigest: specDigestOf(spec) }),
     ...(usesStoredSpec && { templateField: 'clusterOverrides' }),
   };
 }

@@ -137,7 +137,7 @@ export function restoreCommand(): Command {
     .addOption(
       new Option(
         '--take-over',
-        'with --new or --from: mark the old cluster as superseded; needs write access to the store',
+        'mark the cluster that was backed up as superseded; needs write access to the store',
       ).conflicts(['fromFile', 'like']),
     )
     .option('--template <file>', 'with --new: a manifest of an EtcdCluster whose spec the new cluster gets')

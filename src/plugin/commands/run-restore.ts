@@ -51,9 +51,8 @@ export type RestoreArguments = Omit<
 };
 
 export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
-  const flag = options.template === undefined ? options.takeOver && '--take-over' : '--template';
-  if (flag && !options.new) {
-    command.error(`${flag} applies only to a new cluster; add --new`, { exitCode: EXIT.usage });
+  if (options.template !== undefined && !options.new) {
+    command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
   }
 
   return runWithKubernetesConnection(command, async (context) => {
@@ -151,7 +150,7 @@ async function planOf(
   }
   if (!options.new) {
     const { cluster } = await findClusterByName(context, name);
-    return planRestore(cluster, await sourceOf(), Date.now());
+    return planRestore(cluster, await sourceOf(), Date.now(), options.takeOver);
   }
 
   const clusters = (await findClusters(context, context.namespace)).map(({ cluster }) => cluster);

@@ -98,8 +98,9 @@ export async function planRestoreFromStore(
     ...(options.serviceAccount && { serviceAccountName: options.serviceAccount }),
     ...(secrets && { restoreSecrets: true }),
     ...(options.takeOver && { takeOver: true }),
-    ...requestedFieldsOf(options, template),
-    ...gapFieldsOf(options, found),
+    ...(isStartedNow(options)
+      ? confirmedFieldsOf(options, template, found)
+      : requestedFieldsOf(options, template)),
   };
   const suffix = options.schedule
     ? '-rehearsal'
@@ -123,7 +124,11 @@ export async function planRestoreFromStore(
   };
 }
 
-/** A failover and its rehearsal make the same request. It has only what the user gave, so it follows the bucket. */
+function isStartedNow({ rehearse, dryRun }: FromStoreOptions): boolean {
+  return !rehearse && !dryRun;
+}
+
+/** A printed manifest and a rehearsal have only what the user gave, so they follow the bucket. */
 function requestedFieldsOf(
   options: FromStoreOptions,
   clusterTemplate: EtcdClusterSpec,
@@ -134,14 +139,17 @@ function requestedFieldsOf(
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/** A replica can lack objects. By confirming the plan, the user accepts the loss of the later writes, but only now. */
-function gapFieldsOf(
-  { rehearse, dryRun }: FromStoreOptions,
+/**
+ * A restore that starts now gets what its plan shows, because a writer of the store could change that. A replica can
+ * lack objects, and by confirming the plan, the user accepts the loss of the later writes.
+ */
+function confirmedFieldsOf(
+  options: FromStoreOptions,
+  clusterTemplate: EtcdClusterSpec,
   { hasGap, manifest, selection }: Found,
 ): Partial<EtcdRestoreSpec> {
-  return hasGap && selection && !rehearse && !dryRun
-    ? { history: historyIdOf(manifest.cluster), pointInTime: { revision: selection.revision } }
-    : {};
+  const pointInTime = hasGap && selection ? { revision: selection.revision } : options.pointInTime;
+  return { clusterTemplate, history: historyIdOf(manifest.cluster), ...(pointInTime && { pointInTime }) };
 }
 
 /**

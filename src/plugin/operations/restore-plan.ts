@@ -2,9 +2,10 @@
 
 import type { Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { StoredHistory } from '../../api/types/backup-catalog.ts';
-import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { EtcdRestore, EtcdRestoreSpec, RestoreUpload } from '../../api/types/etcd-restore.ts';
 import type { PointInTime } from '../../api/types/times.ts';
+import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import { podSettingsOf, storeOf } from '../../resources/backup/pod-cloud-identity.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -41,16 +42,23 @@ export function planRestore(
   { metadata, status = {} }: EtcdCluster,
   source: RestoreOrigin,
   nowMs: number,
+  takeOver = false,
 ): RestorePlan {
   const { name, namespace = 'default' } = metadata;
   // The cluster ID keeps this manifest from replacing the data of a later restore.
   const fence = status.clusterID === undefined ? {} : { clusterID: status.clusterID };
   return {
-    manifest: manifestOf({ name, namespace }, source, { restoreType: 'Replace', ...fence }, nowMs),
+    manifest: manifestOf(
+      { name, namespace },
+      source,
+      { restoreType: 'Replace', ...fence, ...(takeOver && { takeOver }) },
+      nowMs,
+    ),
     effects: [
       `${name} will be restored to ${sourceText(source)}.`,
       `All later writes will be discarded. Each of the ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/ on its volume.`,
       'The cluster is unavailable until the first member has the restored data. The cluster gets a new cluster ID, and a revision higher than any that clients have seen.',
+      ...(takeOver ? [TAKEOVER_EFFECT] : []),
     ],
   };
 }
@@ -61,7 +69,7 @@ export const TAKEOVER_EFFECT =
 type NewClusterOptions = {
   /** The EtcdCluster that the user gave. */
   readonly template?: EtcdCluster | undefined;
-  /** The cluster that was backed up, whose spec serves if none is stored. */
+  /** The cluster that was backed up, whose spec serves unless the store has a trusted one. */
   readonly original?: EtcdCluster | undefined;
   readonly takeOver?: boolean | undefined;
 };
@@ -73,17 +81,17 @@ export function planNewCluster(
   nowMs: number,
 ): RestorePlan {
   const isFile = 'upload' in source;
-  const model = template ?? (isFile || source.hasStoredSpec ? undefined : original);
+  const model = template ?? (isFile || hasTrustedSpec(source) ? undefined : original);
   const stored = isFile
     ? 'the default spec'
     : 'the spec that is stored with the backup, or else the default spec';
   const specText = model === undefined ? stored : `the spec of ${model.metadata.name}`;
 
-  const version = isFile || source.path !== undefined ? undefined : source.backup.status.etcdVersion;
+  const isOneBackup = !isFile && (source.path ?? source.backup.spec.schedule) === undefined;
+  const version = isOneBackup ? source.backup.status.etcdVersion : undefined;
   const spec = model && templateOf(model.spec ?? {});
-  const clusterTemplate =
+  const clusterTemplate: EtcdClusterSpec | undefined =
     spec && version && !template ? withVersionOfBackup({ ...spec }, version, false) : spec;
-  const followsBackup = !template && !isFile && (source.hasStoredSpec || (version && original));
 
   return {
     manifest: manifestOf(
@@ -94,16 +102,25 @@ export function planNewCluster(
     ),
     effects: [
       `${place.name} will be created with ${specText}, and restored to ${sourceText(source)}.`,
-      ...(followsBackup ? [describeVersion(version)] : []),
+      ...(isFile ? [] : [describeVersion(version, clusterTemplate)]),
       ...(takeOver ? [TAKEOVER_EFFECT] : []),
     ],
   };
 }
 
-function describeVersion(version: string | undefined): string {
+/** Any writer of the store can change a spec that is not encrypted. Another history may have no spec at all. */
+function hasTrustedSpec({ hasStoredSpec = false, backup, path, history }: Source): boolean {
+  return hasStoredSpec && backup.spec.encryption !== undefined && (path ?? history) === undefined;
+}
+
+function describeVersion(version: string | undefined, spec: EtcdClusterSpec | undefined): string {
+  const runs =
+    spec === undefined
+      ? 'the minor version of etcd that ran at the restored point, if a spec is stored'
+      : `etcd ${(spec.version ?? DEFAULT_ETCD_VERSION).replace('v', '')}`;
   return version === undefined
-    ? 'The cluster runs the minor version of etcd that ran at the restored point.'
-    : `The backup is from etcd ${version}, so the cluster runs etcd ${version.replace(/\.[0-9]+$/, '')}.`;
+    ? `The cluster runs ${runs}.`
+    : `The backup is from etcd ${version}, and the cluster runs ${runs}.`;
 }
 
 /** Repeats the EtcdRestore `earlier` under a new name. `source` replaces its backup, and `changes` other fields. */

@@ -49,6 +49,7 @@ const configSchema = v.object({
     id: optional,
     parent: optional,
     replaces: v.exactOptional(replacesSchema),
+    createdAt: optional,
     version: v.optional(text, DEFAULT_ETCD_VERSION),
     /** Set for a restore test and an archive. */
     quotaBytes: v.exactOptional(count),

@@ -105,7 +105,7 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
 
 function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTask): BackupJobConfig {
   const { name, namespace, uid, generation, spec } = backup;
-  const { clusterId: id, parent, replaces, quotaBytes } = cluster;
+  const { clusterId: id, parent, replaces, createdAtMs = 0, quotaBytes } = cluster;
   return {
     backup: { name, namespace, uid, generation },
     cluster: {
@@ -116,6 +116,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
       ...(id === undefined ? {} : { id }),
       ...(parent === undefined ? {} : { parent }),
       ...(replaces && { replaces }),
+      ...(createdAtMs > 0 && { createdAt: new Date(createdAtMs).toISOString() }),
       ...((task === 'drill' || task === 'archive') && quotaBytes !== undefined ? { quotaBytes } : {}),
     },
     members: membersOf(cluster, settings),

@@ -21,30 +21,45 @@ export function templateOf(original: EtcdClusterSpec): EtcdClusterSpec {
 }
 
 /**
- * Returns a stored spec with the minor version that a snapshot came from. The spec names the next version before an
- * upgrade starts, and a spec without a version follows the default of the operator. `mayBeNewer` is set if the restored
- * point can be after an upgrade.
+ * Returns a spec with the minor version that a snapshot came from. The spec names the next version before an upgrade
+ * starts, and a spec without a version follows the default of the operator. `mayBeNewer` is set if the restored point can
+ * be after an upgrade. A spec whose image has a digest, or no version in its tag, stays as it is.
  */
 export function withVersionOfBackup(
   spec: PassThrough,
   backupVersion: string,
   mayBeNewer: boolean,
 ): PassThrough {
-  const { version = DEFAULT_ETCD_VERSION, image, ...others } = spec;
-  const [stored, ran] = [String(version), backupVersion].map(parseEtcdVersion);
-  if (
-    !stored ||
-    !ran ||
-    !isSupported(ran) ||
-    stored.minor === ran.minor ||
-    (mayBeNewer && stored.minor > ran.minor)
-  ) {
+  const [stored, ran] = [minorOf(spec), parseEtcdVersion(backupVersion)];
+  if (!stored || !ran || !isSupported(ran) || stored === ran.minor || (mayBeNewer && stored > ran.minor)) {
     return spec;
   }
-  // An image without a version in its tag can only be that of the stored version.
-  const [, name, suffix] = /^(.*:v?)3\.[0-9]+\.[0-9]+([^/@]*)(?:@.*)?$/.exec(String(image)) ?? [];
+
   const text = formatEtcdVersion(ran);
-  return { ...others, version: `v${text}`, ...(name && { image: `${name}${text}${suffix}` }) };
+  if (spec['image'] === undefined) {
+    return { ...spec, version: `v${text}` };
+  }
+  const [, name, suffix] = /^([^@]*:v?)3\.[0-9]+\.[0-9]+([^/@]*)$/.exec(String(spec['image'])) ?? [];
+  return name === undefined ? spec : { ...spec, version: `v${text}`, image: `${name}${text}${suffix}` };
+}
+
+/** Returns the spec to store while the members run `running`. `before` is the stored spec, which may have their image. */
+export function withRunningVersion(
+  spec: PassThrough,
+  running: string,
+  before: PassThrough | undefined,
+): PassThrough {
+  const minor = parseEtcdVersion(running)?.minor;
+  if (minorOf(spec) === minor || before === undefined || minorOf(before) !== minor) {
+    return withVersionOfBackup(spec, running, false);
+  }
+  const { image: _image, ...others } = spec;
+  const { version = DEFAULT_ETCD_VERSION, image } = before;
+  return { ...others, version, ...(image !== undefined && { image }) };
+}
+
+function minorOf({ version = DEFAULT_ETCD_VERSION }: PassThrough): number | undefined {
+  return parseEtcdVersion(String(version))?.minor;
 }
 
 /** Returns the spec of the new cluster, or a clause that says why it is invalid. The API server checks the rules. */

@@ -70,6 +70,8 @@ const configSchema = v.object({
   takeoverTime: v.exactOptional(text),
   /** Identifies the request in its takeover marks. */
   specDigest: v.exactOptional(text),
+  /** The EtcdCluster that takes over, if it exists. */
+  ownUid: v.exactOptional(text),
   /** The cluster whose data is replaced. Null for a new cluster. */
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
 });

@@ -38,7 +38,13 @@ export type ResolvedRestore = {
   readonly isReplacing: boolean;
   readonly options?: Pick<
     RestoreJobConfig,
-    'stage' | 'rehearsedSinceMs' | 'restoresSecrets' | 'takeoverTime' | 'specDigest' | 'templateField'
+    | 'stage'
+    | 'rehearsedSinceMs'
+    | 'restoresSecrets'
+    | 'takeoverTime'
+    | 'specDigest'
+    | 'ownUid'
+    | 'templateField'
   >;
   /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;

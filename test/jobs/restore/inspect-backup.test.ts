@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { snapshotDocumentsOf, storeDocument } from '../../../src/jobs/backup-format/cluster-documents.ts';
 import { inspectBackup } from '../../../src/jobs/restore/inspect-backup.ts';
-import { withVersionOfBackup } from '../../../src/resources/restore/cluster-template.ts';
+import { withRunningVersion, withVersionOfBackup } from '../../../src/resources/restore/cluster-template.ts';
 import { aKey, BackupWorld, FOLDER } from '../support/backup-world.ts';
 import { aRunningArchive } from '../support/running-archive.ts';
 
@@ -19,9 +19,11 @@ async function change(world: BackupWorld, spec: Record<string, unknown>, passwor
   const { store, key } = world;
   const secrets = { root: { data: { password: btoa(password) } } };
   const place = { store, key, folder: FOLDER, clusterUid: world.cluster.uid };
-  await storeDocument(place, 'spec', () => spec, NEVER, world.nowMs);
-  await storeDocument(place, 'secrets', () => secrets, NEVER, world.nowMs);
-  world.documents = () => snapshotDocumentsOf({ spec, secrets }, key, world.nowMs);
+  const numbers = {
+    spec: (await storeDocument(place, 'spec', () => spec, NEVER, world.nowMs)).number,
+    secrets: (await storeDocument(place, 'secrets', () => secrets, NEVER, world.nowMs)).number,
+  };
+  world.documents = () => snapshotDocumentsOf({ spec, secrets, numbers }, key, world.nowMs);
 }
 
 it('gives the spec of the restored point and the newest Secrets, and needs no older object', async () => {
@@ -51,9 +53,43 @@ it('gives the spec of the restored point and the newest Secrets, and needs no ol
   assert.ok(![...world.memory.objects.values()].some(({ bytes }) => bytes.includes(btoa('second'))));
 });
 
-it('gives the backup before an upgrade its own etcd version, although the spec names the next one', async () => {
+it('uses a change that an earlier release has numbered by counting', async () => {
+  const world = new BackupWorld();
+  await change(world, { size: 1 }, '');
+  world.jump(86_400_000);
+  await world.backUp();
+  const place = { store: world.store, key: undefined, folder: FOLDER, clusterUid: world.cluster.uid };
+  await storeDocument(place, 'spec', () => ({ size: 3 }), NEVER, 0);
+  assert.deepEqual(await (await inspect(world)).readSpec(), { size: 3 });
+});
+
+it('gives a point after an upgrade the new version, although its snapshot is from before', async (t) => {
+  const world = await aRunningArchive(t);
+  await change(world, { version: 'v3.6.16' }, '');
+  await world.backUp(null);
+  const before = await world.put('before');
+  await change(world, { version: 'v3.7.3' }, '');
+  const after = await world.put('after');
+  assert.deepEqual(await (await inspect(world, { untilRevision: before })).readSpec(), {
+    version: 'v3.6.16',
+  });
+  assert.deepEqual(await (await inspect(world, { untilRevision: after })).readSpec(), { version: 'v3.7.3' });
+});
+
+it('stores the version and the image that run, until the upgrade has finished', () => {
+  const [old, next] = [
+    { version: 'v3.5.35', image: 'etcd@sha256:35' },
+    { version: 'v3.6.16', image: 'etcd@sha256:16', size: 3 },
+  ];
+  assert.deepEqual(withRunningVersion(next, '3.5.35', old), { ...old, size: 3 });
+  assert.deepEqual(withRunningVersion(next, '3.6.16', old), next);
+  assert.deepEqual(withRunningVersion({ version: 'v3.6.16' }, '3.5.35', undefined), { version: 'v3.5.35' });
+});
+
+it('gives the backup of an earlier release its own etcd version, although the spec names the next one', async () => {
   const world = new BackupWorld();
   await change(world, { version: 'v3.7.3' }, '');
+  world.documents = undefined;
   const { stored } = await world.backUp(null);
   assert.deepEqual(await (await inspect(world, { kind: 'named', name: stored.name })).readSpec(), {
     version: 'v3.6.16',
@@ -61,13 +97,12 @@ it('gives the backup before an upgrade its own etcd version, although the spec n
   assert.deepEqual(await (await inspect(world)).readSpec(), { version: 'v3.7.3' });
 });
 
-it('changes the image with the version, and never names a version older than the backup', () => {
+it('changes the tag with the version, never drops a pinned image, and never names a version older than the backup', () => {
   const image = (name: string) => withVersionOfBackup({ image: name }, '3.5.35', false)['image'];
-  assert.equal(
-    image('registry.example:5000/etcd:v3.6.16-arm64@sha256:00'),
-    'registry.example:5000/etcd:v3.5.35-arm64',
-  );
-  assert.equal(image('registry.example/etcd:stable'), undefined);
+  assert.equal(image('registry.example:5000/etcd:v3.6.16-arm64'), 'registry.example:5000/etcd:v3.5.35-arm64');
+  for (const pinned of [{ image: 'etcd:stable' }, { image: 'etcd:v3.6.16@sha256:00' }]) {
+    assert.deepEqual(withVersionOfBackup(pinned, '3.5.35', false), pinned);
+  }
   assert.deepEqual(withVersionOfBackup({ version: 'v3.5.35' }, '3.6.16', true), { version: 'v3.6.16' });
   assert.deepEqual(withVersionOfBackup({}, '3.4.16', false), {});
 });

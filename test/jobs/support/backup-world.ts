@@ -53,7 +53,10 @@ type FolderPick = Partial<Extract<BackupPick, { kind: 'newest' }>>;
 
 export class BackupWorld {
   etcd = new ModelEtcd('a1');
-  cluster: Lineage & { uid: string; generation: number; id?: string } = { uid: 'uid-1', generation: 1 };
+  cluster: Lineage & { uid: string; generation: number; id?: string; createdAt?: string } = {
+    uid: 'uid-1',
+    generation: 1,
+  };
   place = { namespace: 'team', name: 'demo' };
   key: BackupKey | undefined;
   documents: TakeBackupDeps['documents'];

@@ -55,7 +55,11 @@ export function planVersion(observed: ObservedCluster, mayRepair = true): Versio
 
   const step = from === undefined ? { kind: 'none' as const } : checkVersionChange(from, desired);
   if (step.kind === 'blocked') {
-    return { ...held, blocked: { reason: 'StepNotSupported', message: step.message } };
+    const backup =
+      desired.minor + 1 === from?.minor
+        ? ` If the cluster had a backup schedule, the name of that EtcdBackup starts with ${observed.cluster.metadata.name}-before-3-${from.minor}.`
+        : '';
+    return { ...held, blocked: { reason: 'StepNotSupported', message: `${step.message}${backup}` } };
   }
   if (from === undefined || desired.minor === current.minor) {
     return { ...held, version: desired };
