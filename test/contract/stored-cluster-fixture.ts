@@ -103,7 +103,7 @@ export function startTestArchive(
     },
     { ...STORED_CLUSTER, uid: null, generation: 1, schedule: 'nightly' },
     AbortSignal.any([stop.signal, signal]),
-    { clock, random: Math.random, wallMs: Date.now },
+    { clock, random: () => 0.5, wallMs: Date.now },
   );
   return {
     follows: follows.promise,

@@ -148,21 +148,20 @@ async function untilAgreed(
   }
 }
 
-/** Returns the time from the start of the archive to the condition, both by the clock of this machine. */
+/**
+ * Returns the time from the start of the archive to the condition, both by the clock of this machine. The archive stops
+ * with its cluster, which can be before the kubelet has reported its start.
+ */
 async function untilSuperseded(kubectl: Kubectl, sinceMs: number, signal: AbortSignal): Promise<number> {
-  for (; ; await delay(200, undefined, { signal })) {
-    const started = await kubectl.must([
-      'get',
-      'pods',
-      '--selector=app.kubernetes.io/component=archive',
-      '-o=jsonpath={..state.running.startedAt}',
-    ]);
-    if (Date.parse(started) > sinceMs) {
-      await kubectl.must(['wait', `etcdcluster/${NAME}`, '--for=condition=Superseded', '--timeout=200s'], {
-        timeoutMs: 210_000,
-      });
-      return Date.now() - Date.parse(started);
+  const archive = ['pods', '--selector=app.kubernetes.io/component=archive'];
+  let startedMs: number | undefined;
+  for (let polledMs = sinceMs; ; await delay(200, undefined, { signal })) {
+    if (await get(kubectl, `etcdcluster/${NAME}`, '.status.conditions[?(@.type=="Superseded")].status')) {
+      return Date.now() - (startedMs ?? polledMs);
     }
+    polledMs = Date.now();
+    const started = await kubectl.must(['get', ...archive, '-o=jsonpath={..state.running.startedAt}']);
+    startedMs ??= Date.parse(started) > sinceMs ? Date.parse(started) : undefined;
   }
 }
 

@@ -78,8 +78,7 @@ e2eTest(
       await kubectl.must(['delete', object]);
       await kubectl.must(['wait', object, '--for=create', ...WAIT], LONG);
     }
-    await kubectl.must(['create', 'job', 'nightly-now', '--from=cronjob/nightly']);
-    await kubectl.must(['wait', 'job/nightly-now', '--for=condition=Complete', ...WAIT], LONG);
+    await runSchedule(cluster, 'nightly-now');
     await put(cluster, 'shop/archived', 'yes');
     const { revision } = await gatewayOf(cluster).hashKv('demo-0');
     await kubectl.must(

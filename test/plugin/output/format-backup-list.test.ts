@@ -8,6 +8,7 @@ import { ModelEtcd } from '../../jobs/support/model-etcd.ts';
 
 test('lists the histories, ranges and gaps of a cluster, including changes that were archived since the listing', async () => {
   const world = new BackupWorld();
+  await world.put('earlier');
   await world.backUp();
   [world.etcd, world.cluster] = [new ModelEtcd('b2'), { uid: 'uid-2', generation: 1 }];
   await world.startArchive();
@@ -33,14 +34,14 @@ test('lists the histories, ranges and gaps of a cluster, including changes that 
 
 History b2: path team/demo/, cluster UID uid-2 (this cluster), 1 snapshot
 STATE       REVISIONS  FROM                      TO                        NOTE
-restorable  1-9        2026-03-01T12:00:03.000Z  2026-03-01T14:00:00.250Z
-gap         1-2        2026-03-01T12:00:03.000Z  2026-03-01T12:00:06.000Z  restorable by revision only
+restorable  1-9        2026-03-01T12:00:04.000Z  2026-03-01T14:00:00.250Z
+gap         1-2        2026-03-01T12:00:04.000Z  2026-03-01T12:00:07.000Z  restorable by revision only
 A restore with --history b2 gives revision 9 (2026-03-01T14:00:00.250Z).
 
 History a1: path team/demo/, cluster UID uid-1 (another cluster of this name), 1 snapshot
 STATE       REVISIONS  FROM                      TO  NOTE
-restorable  1          2026-03-01T12:00:01.000Z
-A restore with --history a1 gives revision 1 (2026-03-01T12:00:01.000Z).
+restorable  2          2026-03-01T12:00:02.000Z
+A restore with --history a1 gives revision 2 (2026-03-01T12:00:02.000Z).
 `,
   );
 });
