@@ -57,7 +57,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
 
   return runWithKubernetesConnection(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
-    const { manifest, effects, secret } = withHashOption(
+    const { manifest, effects, secret, clusterTemplate } = withHashOption(
       await planOf(context, name, { ...options, command: typedCommandOf(command) }, kubectl),
       options,
     );
@@ -66,7 +66,9 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     }
 
     await requirePermission(context, 'create', ETCD_RESTORE);
-    await checkedApi(context).dryRunCreate(ETCD_RESTORE, { ...manifest });
+    const { clusterOverrides: _, ...others } = manifest.spec;
+    const spec = clusterTemplate === undefined ? manifest.spec : { ...others, clusterTemplate };
+    await checkedApi(context).dryRunCreate(ETCD_RESTORE, { ...manifest, spec });
     if (options.dryRun) {
       printPlan({ manifest, effects, secret }, options.output);
       return EXIT.ok;

@@ -121,6 +121,7 @@ export async function planRestoreFromStore(
     manifest: { apiVersion: 'etcd.etcd.io/v1alpha1', kind: 'EtcdRestore', metadata, spec },
     effects,
     secret,
+    clusterTemplate: template,
   };
 }
 

@@ -19,6 +19,8 @@ export type RestorePlan = {
   readonly effects: readonly string[];
   /** A Secret that must be created before the restore. */
   readonly secret?: Secret | undefined;
+  /** The spec that the cluster would get now, which the API server can check even if the manifest does not pin it. */
+  readonly clusterTemplate?: EtcdClusterSpec;
 };
 
 export type Source = {
