@@ -83,7 +83,7 @@ e2eTest(
     const newCluster = (name: string, security: object) => ({
       backupName: 'good',
       clusterName: name,
-      clusterTemplate: { size: 1, storage: { size: '1Gi' }, security },
+      clusterTemplate: { size: 1, storage: { size: '1Gi' }, security: { ...security, networkPolicy: true } },
     });
     await restore(space, 'encrypted', newCluster('encrypted', TLS));
     assert.deepEqual(await keysOf(clusterOf(testbed, space, 'encrypted'), 'shop/'), BACKED_UP);

@@ -42,6 +42,8 @@ async function startTokenEndpoint(cluster: TestCluster): Promise<object> {
     { name: 'AWS_ROLE_ARN', value: 'arn:aws:iam::123456789012:role/backup' },
     { name: 'AWS_WEB_IDENTITY_TOKEN_FILE', value: '/identity/token' },
     { name: 'AWS_ENDPOINT_URL_STS', value: `http://sts.${namespace}.svc.cluster.local:${PROGRAM_PORT}` },
+    // Unlike the real endpoint, this one cannot be reached through the platform's proxy.
+    { name: 'no_proxy', value: `sts.${namespace}.svc.cluster.local` },
   ];
   const token = { serviceAccountToken: { audience: 'sts.amazonaws.com', path: 'token' } };
   return {
