@@ -9,6 +9,7 @@ import {
   put,
   readFile,
   restore,
+  runSchedule,
 } from '../support/backup-steps.ts';
 import { bareContainer } from '../support/bare-pod.ts';
 import { e2eTest } from '../support/e2e-test.ts';
