@@ -183,7 +183,7 @@ e2eTest(
     await untilComplete(space, 'etcdbackup', 'demo-before-3-6-g2');
 
     const command = `kubectl etcd -n ${space.namespace} restore back --new --backup demo-before-3-6-g2 --yes`;
-    assert.match(await openTerminal(testbed, testbed.folder).type(command), /the cluster runs etcd 3\.5\.35/);
+    assert.match(await openTerminal(testbed, testbed.folder).type(command), /the cluster runs etcd 3\.5\b/);
     const back = clusterOf(testbed, space, 'back');
     await back.untilSettled({ size: 1, version: 'v3.5.35' });
     assert.deepEqual(await keysIn(testbed, 'back'), ['shop/kept']);

@@ -116,9 +116,10 @@ function hasTrustedSpec({ hasStoredSpec = false, backup, path, history }: Source
 }
 
 function describeVersion(version: string | undefined, spec: EtcdClusterSpec | undefined): string {
+  const minor = version?.replace(/^(\d+\.\d+).*/, 'etcd $1');
   const runs =
     spec === undefined
-      ? 'the minor version of etcd that ran at the restored point, if a spec is stored'
+      ? `${minor ?? 'the minor version of etcd that ran at the restored point'}, if a spec is stored`
       : `etcd ${(spec.version ?? DEFAULT_ETCD_VERSION).replace('v', '')}`;
   return version === undefined
     ? `The cluster runs ${runs}.`
