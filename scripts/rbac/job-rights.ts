@@ -33,7 +33,7 @@ export function ofJob(
     isTests(call.namespace ?? '')
   ) {
     const kind = call.resource.startsWith('etcdrestores') ? 'restore' : 'backup';
-    return { kind, call: { ...call, name: OBJECT } };
+    return { kind, call: { ...call, name: normalizedNameOf(call) } };
   }
   const [, namespace = '', object = '', word] =
     /^system:serviceaccount:([^:]+):(.+)-(backup|restore)$/.exec(call.account) ?? [];
@@ -46,8 +46,12 @@ export function ofJob(
           ...call,
           name:
             call.name === object || (kind === 'backup' && !call.resource.startsWith('etcdbackups'))
-              ? `${OBJECT}${call.name?.endsWith('-formation') ? '-formation' : ''}`
+              ? normalizedNameOf(call)
               : call.name,
         },
       };
+}
+
+function normalizedNameOf({ name }: AuditedCall): string {
+  return `${OBJECT}${name?.endsWith('-formation') ? '-formation' : ''}`;
 }

@@ -86,7 +86,9 @@ e2eTest(
       clusterTemplate: { size: 1, storage: { size: '1Gi' }, security: { ...security, networkPolicy: true } },
     });
     await restore(space, 'encrypted', newCluster('encrypted', TLS));
-    assert.deepEqual(await keysOf(clusterOf(testbed, space, 'encrypted'), 'shop/'), BACKED_UP);
+    const encrypted = clusterOf(testbed, space, 'encrypted');
+    await encrypted.untilSettled({ size: 1 });
+    assert.deepEqual(await keysOf(encrypted, 'shop/'), BACKED_UP);
 
     await beginRestore(space, 'plain', newCluster('plain', {}));
     assert.equal(await resultOf(space, 'plain'), 'Failed BackupNeedsTls');
