@@ -56,7 +56,10 @@ for (const version of TRIED_ETCD_VERSIONS) {
       await archive(() => put('after'));
       assert.equal(await restore(), 'after base new same');
       const { histories } = await readCatalog(store, folderOf(STORED_CLUSTER), t.signal);
-      assert.equal(await restore({ history: histories.at(-1)?.id }), 'base same undone');
+      assert.equal(
+        await restore({ history: histories.find(({ timeline }) => timeline === 1)?.id }),
+        'base same undone',
+      );
     });
 
     it('needs only the new key after the key was replaced', async (t) => {

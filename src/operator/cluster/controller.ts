@@ -2,6 +2,7 @@
 
 import type { RequeueAt, WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../api/condition-reasons.ts';
+import { clusterIdOf } from '../../cluster/members/cluster-formation-state.ts';
 import { quorumStartupDeadlineMs } from '../../cluster/members/detect-quorum-loss.ts';
 import { readinessDoubtedUntilMs } from '../../cluster/members/member-health.ts';
 import { withNodeFacts } from '../../cluster/members/member-nodes.ts';
@@ -126,9 +127,8 @@ async function reconcileSpec(
   // Observe again, because the reconcile may have changed objects.
   const latest = observeCluster(deps, key) ?? observed;
   const after = { ...latest, pods: await withNodeFacts(deps.reader, latest, latest.nodes, signal) };
-  if (!isSameGeneration(after, observed)) {
-    // The spec changed, or the cluster was replaced, while the previous spec was being applied. The status must not
-    // claim that the new spec was applied.
+  if (!hasSameSpecAndData(after, observed)) {
+    // The results describe an earlier spec or other data. For example, restored data has its own users.
     deps.requeueAt(observed.nowMs);
     return undefined;
   }
@@ -205,8 +205,12 @@ function whyUnbuildable(
   return 'reason' in resolved ? resolved : undefined;
 }
 
-function isSameGeneration(one: ClusterObservation, other: ClusterObservation): boolean {
-  return one.uid === other.uid && one.cluster.metadata.generation === other.cluster.metadata.generation;
+function hasSameSpecAndData(one: ClusterObservation, other: ClusterObservation): boolean {
+  return (
+    one.uid === other.uid &&
+    one.cluster.metadata.generation === other.cluster.metadata.generation &&
+    clusterIdOf(one) === clusterIdOf(other)
+  );
 }
 
 function resultsOf({ tls, auth, upgrade, end }: ClusterPlanOutcome): Partial<Reconciled> {
