@@ -177,11 +177,16 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
 }
 
 async function measureRecoveryGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
-  const runs = await repeat(context, 'recovery', () => measureRecovery(environment));
+  const runs = await compare(context, 'recovery', { floor: 'plain', product: 'quorate' }, async (kind) =>
+    kind === 'quorate'
+      ? measureRecovery(environment)
+      : { writableMs: (await measureForming(environment, kind, 3)).healthyMs, stateMs: {} },
+  );
+  const own = { product: runs.product };
   return {
     title: 'Recovery from quorum loss',
     notes: [
-      'Two of three volumes are lost. The time before the first state is for the command and the operator.',
+      'Two of three volumes are lost. The time before the first state is for the command and the operator. The baseline is the creation of a plain StatefulSet.',
     ],
     figures: [
       buildFigure(
@@ -189,10 +194,10 @@ async function measureRecoveryGroup(environment: KubeEnvironment, context: RunCo
         's',
         runs,
         (run) => run.writableMs / 1e3,
-        medianAtMost(12, 's'),
+        timesBaseline(3),
       ),
       ...RECOVERY_STATES.map((state) =>
-        buildFigure(`state ${state}`, 's', runs, (run) => (run.stateMs[state] ?? 0) / 1e3),
+        buildFigure(`state ${state}`, 's', own, (run) => (run.stateMs[state] ?? 0) / 1e3),
       ),
     ],
   };
