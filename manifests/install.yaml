@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:7df4279f5f42b4a060015ff762eba4b19cdb33cc7395b5ced6259d4d8988bc3b
+# Sources: sha256:471aefca2c426b31686bb37d5075db3902547b231708f31ce12d468d5f281f8f
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -5875,6 +5875,10 @@ spec:
                     - Seeding
                     - Joining
                     - RollingBack
+                survivorAddress:
+                  description: During a restore from a surviving member, the IP address of that member's Pod. The Job copies the
+                    data from there.
+                  type: string
                 clusterID:
                   description: The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is
                     committed and can no longer be rolled back.

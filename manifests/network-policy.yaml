@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:7df4279f5f42b4a060015ff762eba4b19cdb33cc7395b5ced6259d4d8988bc3b
+# Sources: sha256:471aefca2c426b31686bb37d5075db3902547b231708f31ce12d468d5f281f8f
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

@@ -2342,6 +2342,10 @@ spec:
                     - Seeding
                     - Joining
                     - RollingBack
+                survivorAddress:
+                  description: During a restore from a surviving member, the IP address of that member's Pod. The Job copies the
+                    data from there.
+                  type: string
                 clusterID:
                   description: The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is
                     committed and can no longer be rolled back.

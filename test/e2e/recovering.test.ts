@@ -41,6 +41,12 @@ e2eTest(
 
     await cluster.untilSettled({ size: 3 });
     assert.notEqual(cluster.status().clusterID, clusterID);
+    const jobPods = view.history.map(({ name }) => name).filter((name) => /-restore-[a-z0-9]{5}$/.test(name));
+    assert.equal(
+      new Set(jobPods).size,
+      1,
+      'the first Pod of the Job reaches the survivor despite DNS caches',
+    );
     assert.deepEqual(await keysOf(cluster, 'kept/'), keys);
     const writer = await startWriter(cluster);
     await writer.untilMore(20);

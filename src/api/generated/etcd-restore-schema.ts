@@ -309,6 +309,7 @@ export const ETCD_RESTORE_SCHEMA: ObjectSchema = {
   'status': { type: 'object' },
   'status.phase': { type: 'string', enum: ['Pending', 'Downloading', 'Verifying', 'Restoring', 'Joining', 'Completed', 'Failed'] },
   'status.state': { type: 'string', enum: ['Fencing', 'Preparing', 'BackingUp', 'Blocked', 'Seeding', 'Joining', 'RollingBack'] },
+  'status.survivorAddress': { type: 'string' },
   'status.clusterID': { type: 'string' },
   'status.selection': { type: 'object', required: ['revision'] },
   'status.selection.history': { type: 'string' },

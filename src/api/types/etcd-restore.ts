@@ -324,6 +324,8 @@ export interface EtcdRestoreStatus {
    * is rolled back.
    */
   readonly state?: 'Fencing' | 'Preparing' | 'BackingUp' | 'Blocked' | 'Seeding' | 'Joining' | 'RollingBack';
+  /** During a restore from a surviving member, the IP address of that member's Pod. The Job copies the data from there. */
+  readonly survivorAddress?: string;
   /**
    * The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is committed and can no
    * longer be rolled back.

@@ -16,6 +16,7 @@ import {
   type RestoreJobConfig,
 } from '../../resources/restore/restore-job-config.ts';
 import { pause } from '../../runtime/abort-signals.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
@@ -87,7 +88,7 @@ export async function runRestoreJob(
 
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(
-      { ...config, ...(pinned && { pinned }) },
+      { ...config, pick: withAddress(config.pick, before?.survivorAddress), ...(pinned && { pinned }) },
       `${config.target.token}-${environment[POD_UID_VARIABLE] ?? ''}`,
       identity,
       async (selection) => void (await report({ selection }, 'quorate-selection')),
@@ -202,6 +203,16 @@ async function describeDataLoss(
     signal.throwIfAborted();
     return `Could not determine how many revisions the restore would discard: ${error instanceof Error ? error.message : error}.`;
   }
+}
+
+/** The Pod of a surviving member has just been replaced, so DNS caches may still have its old address. */
+function withAddress(pick: RestoreJobConfig['pick'], address: string | undefined): RestoreJobConfig['pick'] {
+  if (pick.kind !== 'survivor' || address === undefined) {
+    return pick;
+  }
+  const url = new URL(pick.url);
+  url.hostname = urlHostOf(address);
+  return { ...pick, url: url.href };
 }
 
 class SecretsNotStoredError extends Error {

@@ -77,7 +77,8 @@ export async function reconcileRestores(
 
   for (const restore of open) {
     const desired = desiredRestoreStatusOf(restore, gathered.facts, progress);
-    await reportRestore(deps, restore, desired, observed, signal);
+    const survivorAddress = observed.pods.find(({ name }) => name === desired?.active?.survivor?.name)?.podIP;
+    await reportRestore(deps, restore, desired && { ...desired, survivorAddress }, observed, signal);
   }
   return open.some(({ createdAtMs }) => observed.nowMs - createdAtMs < EARLY_MS) ? EARLY_POLL : POLL;
 }

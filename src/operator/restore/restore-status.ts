@@ -13,6 +13,7 @@ import { timestampOf } from '../../runtime/timestamp.ts';
 export type DesiredRestoreStatus = Problem & {
   readonly phase: RestorePhase;
   readonly active?: Transaction;
+  readonly survivorAddress?: string | undefined;
   readonly data?: PreparedData | undefined;
   /** Set for a scheduled rehearsal. The Job of a single rehearsal writes this field itself. */
   readonly rehearsal?: EtcdRestoreStatus['rehearsal'];
@@ -79,7 +80,7 @@ export function statusOf(
   desired: DesiredRestoreStatus,
   nowMs: number,
 ): EtcdRestoreStatus {
-  const { phase, reason, message, active, data, rehearsal } = desired;
+  const { phase, reason, message, active, survivorAddress, data, rehearsal } = desired;
   const ready = { type: 'Ready', status: phase === 'Completed' ? 'True' : 'False' } as const;
   const startTime = active === undefined ? status.startTime : timestampOf(Date.parse(active.startedAt));
   const isRestored = phase === 'Completed' && spec.dryRun !== true;
@@ -88,6 +89,7 @@ export function statusOf(
     conditions: [stampCondition({ generation, status }, { ...ready, reason, message }, nowMs)],
     observedGeneration: generation,
     ...(active === undefined ? {} : { state: active.state }),
+    ...(survivorAddress === undefined ? {} : { survivorAddress }),
     ...(startTime === undefined ? {} : { startTime }),
     ...(data === undefined ? {} : { restoredRevision: data.revision, restoredSize: data.bytes }),
     ...(data?.clusterId === undefined || spec.dryRun === true ? {} : { clusterID: data.clusterId }),
@@ -98,12 +100,13 @@ export function statusOf(
 
 export function isReported(
   { status }: CachedRestore,
-  { phase, reason, message, active }: DesiredRestoreStatus,
+  { phase, reason, message, active, survivorAddress }: DesiredRestoreStatus,
 ): boolean {
   const [ready] = status.conditions ?? [];
   return (
     status.phase === phase &&
     status.state === active?.state &&
+    status.survivorAddress === survivorAddress &&
     ready?.reason === reason &&
     ready.message === message
   );
