@@ -18,10 +18,10 @@ import type { AgentCost, KubeEnvironment } from './environment.ts';
 import { type FormingResult, measureConcurrentForming, measureForming } from './measure-forming.ts';
 import { measureLeaderPod, measureLostVolume } from './measure-healing.ts';
 import { measureJoin } from './measure-join.ts';
-import { measureRecovery, RECOVERY_STATES } from './measure-recovery.ts';
+import { measureRecovery, RECOVERY_STATES, type RecoveryResult } from './measure-recovery.ts';
 import { measureScaling, type ScalingStep } from './measure-scaling.ts';
 import { measureThroughput } from './measure-throughput.ts';
-import { isManaged } from './measured-cluster.ts';
+import { type ClusterKind, isManaged } from './measured-cluster.ts';
 import type { OperatorCost } from './operator-cost.ts';
 
 /** The groups, in the order in which they are measured. */
@@ -177,11 +177,11 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
 }
 
 async function measureRecoveryGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
-  const runs = await compare(context, 'recovery', { floor: 'plain', product: 'quorate' }, async (kind) =>
+  const measure = async (kind: ClusterKind): Promise<RecoveryResult> =>
     kind === 'quorate'
       ? measureRecovery(environment)
-      : { writableMs: (await measureForming(environment, kind, 3)).healthyMs, stateMs: {} },
-  );
+      : { writableMs: (await measureForming(environment, kind, 3)).healthyMs, stateMs: {} };
+  const runs = await compare(context, 'recovery', { floor: 'plain', product: 'quorate' }, measure);
   const own = { product: runs.product };
   return {
     title: 'Recovery from quorum loss',
