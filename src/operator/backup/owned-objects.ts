@@ -1,6 +1,7 @@
 /** Applies and removes the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
 
 import { failureText, isNamespaceTerminating, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
+import type { CronJob } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
@@ -12,6 +13,7 @@ import { isNameTaken } from '../objects/applied-objects.ts';
 import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
+import { isUnstartedAndOutdated } from './parse-jobs-and-deployments.ts';
 
 /** Applies every object that is missing or has changed. Returns the first failure. */
 export async function applyBackupObjects(
@@ -50,6 +52,26 @@ export async function applyBackupObjects(
   }
 
   return problem;
+}
+
+/** Deletes the Jobs that wait with earlier Pod settings than those of `objects`, so that they are created again. */
+export async function removeOutdatedJobs(
+  deps: BackupDeps,
+  { uid }: CachedBackup,
+  objects: readonly AppliedObject[],
+  { jobs, pods }: Workloads,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const job of jobs) {
+    const own = objects.find(
+      ({ kind, metadata }) => kind === JOB.kind && metadata.name === job.name && job.ownerUid === uid,
+    );
+    const schedule = objects.find(({ kind, metadata }) => job.owner === `${kind}/${metadata.name}`);
+    const template = (schedule as CronJob | undefined)?.spec?.jobTemplate;
+    if (isUnstartedAndOutdated(job, pods, own ?? template)) {
+      await deleteOrRetry(deps, JOB, job, signal, { propagation: 'Background' });
+    }
+  }
 }
 
 /** Removes an object that this EtcdBackup owns. An object with the same name and another owner is left alone. */

@@ -5,12 +5,14 @@ import type {
   ContainerState,
   Deployment,
   Job,
+  KubeMetadata,
   LiveObject,
   Pod,
 } from '../../adapters/kube/kubernetes-models.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { POD_SETTINGS_ANNOTATION } from '../../resources/backup/job-pod.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/schedule-workloads.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
@@ -35,6 +37,8 @@ export type CachedJob = CachedObject & {
   readonly isComplete: boolean;
   /** The value of `CHECKED_ANNOTATION`. */
   readonly checked: string | undefined;
+  /** The value of `POD_SETTINGS_ANNOTATION`. */
+  readonly podSettings?: string | undefined;
 };
 
 /** How the main container of a Pod exited. `problem` is undefined for exit code 0. */
@@ -81,7 +85,24 @@ export function readJob(object: LiveObject<Job>): CachedJob {
     failure: failureOf(object),
     isComplete: isComplete(object),
     checked: annotations?.[CHECKED_ANNOTATION],
+    podSettings: annotations?.[POD_SETTINGS_ANNOTATION],
   };
+}
+
+/** Returns whether a Job has outdated Pod settings, and no Pod that runs. The earlier settings may be why it has none. */
+export function isUnstartedAndOutdated(
+  job: CachedJob,
+  pods: readonly CachedJobPod[],
+  desired: { readonly metadata?: Pick<KubeMetadata, 'annotations'> | undefined } | undefined,
+): boolean {
+  const digest = desired?.metadata?.annotations?.[POD_SETTINGS_ANNOTATION];
+  return (
+    digest !== undefined &&
+    (job.podSettings ?? digest) !== digest &&
+    !job.isComplete &&
+    job.failure === undefined &&
+    pods.every((pod) => pod.job?.uid !== job.uid || pod.phase === 'Pending' || pod.phase === 'Failed')
+  );
 }
 
 export function readDeployment(object: LiveObject<Deployment>): CachedDeployment {

@@ -1,13 +1,15 @@
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { backupJob } from '../../resources/backup/backup-job.ts';
 import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { deleteOrRetry } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { POLL, writeStatus } from './controller-dependencies.ts';
 import { failedAttemptOf, jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
-import { applyBackupObjects, findSingleNodeClaim } from './owned-objects.ts';
+import { applyBackupObjects, findSingleNodeClaim, removeOutdatedJobs } from './owned-objects.ts';
 import { planBackup, planReport } from './plan-one-time-backup.ts';
 import { nowMsOf } from './reconcile-schedule.ts';
 
@@ -32,10 +34,11 @@ export async function reconcileOneTimeBackup(
 
   const cluster = deps.clusterOf(`${namespace}/${spec.clusterName}`);
   let plan = planBackup({ ...backup, nowMs, job, problem, cluster });
+  if (problem !== undefined && cluster !== undefined && plan.kind !== 'finished') {
+    await removeOutdatedJobs(deps, backup, await objectsOf(deps, backup, cluster, signal), workloads, signal);
+  }
   if (plan.kind === 'start') {
-    const singleNodeClaim = await findSingleNodeClaim(deps.reader, namespace, spec, signal);
-    const resolved = { backup, cluster: plan.cluster, singleNodeClaim, settings: deps.settings };
-    const objects = [...backupRbacObjects(resolved), backupJob(resolved)];
+    const objects = await objectsOf(deps, backup, plan.cluster, signal);
     const rejection = await applyBackupObjects(deps, backup, objects, workloads, signal);
     plan =
       rejection === undefined ? { kind: 'wait' } : planReport({ ...backup, nowMs }, 'Pending', rejection);
@@ -52,4 +55,15 @@ export async function reconcileOneTimeBackup(
       : { kind: 'again', afterMs: Math.min(plan.deleteAtMs - nowMs, 86_400_000) };
   }
   return POLL;
+}
+
+async function objectsOf(
+  { reader, settings }: BackupDeps,
+  backup: CachedBackup,
+  cluster: ResolvedBackup['cluster'],
+  signal: AbortSignal,
+): Promise<readonly AppliedObject[]> {
+  const singleNodeClaim = await findSingleNodeClaim(reader, backup.namespace, backup.spec, signal);
+  const resolved = { backup, cluster, singleNodeClaim, settings };
+  return [...backupRbacObjects(resolved), backupJob(resolved)];
 }

@@ -33,7 +33,12 @@ import {
   jobProblem,
   stuckObjects,
 } from './diagnose-stuck-backup-pods.ts';
-import { applyBackupObjects, findSingleNodeClaim, removeOwnedObject } from './owned-objects.ts';
+import {
+  applyBackupObjects,
+  findSingleNodeClaim,
+  removeOutdatedJobs,
+  removeOwnedObject,
+} from './owned-objects.ts';
 import type { CachedJob } from './parse-jobs-and-deployments.ts';
 import { clusterMissing } from './plan-one-time-backup.ts';
 import {
@@ -144,6 +149,7 @@ async function applyAndCheckHealth(
   const check = await currentCheck(deps, desiredCheck, backup, workloads, signal);
   const desired = desiredCheck === undefined ? objects : [...objects, desiredCheck];
   const rejection = await applyBackupObjects(deps, backup, desired, workloads, signal);
+  await removeOutdatedJobs(deps, backup, desired, workloads, signal);
 
   if (isPaused(resolved)) {
     return rejection;

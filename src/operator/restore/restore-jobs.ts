@@ -14,6 +14,7 @@ import { appliedKindOf, JOB } from '../../resources/kubernetes-resource-kinds.ts
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import {
   type ResolvedRestore,
+  restoreJob,
   restoreJobNameOf,
   restoreMetadata,
   restoreObjects,
@@ -26,6 +27,7 @@ import { findSingleNodeClaim } from '../backup/owned-objects.ts';
 import {
   failureOf,
   isComplete,
+  isUnstartedAndOutdated,
   obstacleIn,
   readJob,
   readJobPod,
@@ -80,7 +82,10 @@ export async function observeRestoreJob(
   const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_PER_PAGE };
   const pods = valueOrRetry(`the Pods of Job ${name}`, await listAllPages(reader, POD, query, signal)) ?? [];
   const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
-  if (isReportOverwritten(subject, own)) {
+  if (
+    isReportOverwritten(subject, own) ||
+    (await waitsWithEarlierSettings(reader, subject, job, own, signal))
+  ) {
     return { kind: 'obsolete' };
   }
 
@@ -89,6 +94,29 @@ export async function observeRestoreJob(
   const warning =
     stuck && (await readNewestWarning(reader, namespace, stuck.uid, Number.NEGATIVE_INFINITY, signal));
   return progressOf(restore, own, warning?.message);
+}
+
+async function waitsWithEarlierSettings(
+  reader: RestoreDeps['reader'],
+  { resolved }: JobSubject,
+  job: LiveObject<Job>,
+  pods: readonly LiveObject<Pod>[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (typeof resolved === 'string' || pods.some(({ status }) => status?.phase === 'Running')) {
+    return false;
+  }
+  const singleNodeClaim = await findSingleNodeClaim(
+    reader,
+    resolved.restore.namespace,
+    resolved.store,
+    signal,
+  );
+  return isUnstartedAndOutdated(
+    readJob(job),
+    pods.map(readJobPod),
+    restoreJob({ ...resolved, singleNodeClaim }),
+  );
 }
 
 /** A Pod that is terminating can overwrite the report of its successor, which does not report again. */

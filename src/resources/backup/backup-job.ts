@@ -16,7 +16,7 @@ import { BACKUP_CONFIG_VARIABLE, type BackupJobConfig, JOB_VARIABLE } from './ba
 import { serviceAccountOf } from './backup-rbac.ts';
 import { secretSourcesOf } from './credential-mount-paths.ts';
 import { cronJobSpec } from './cron-job-spec.ts';
-import { type JobPod, jobSpecOf, jsonVariable } from './job-pod.ts';
+import { type JobPod, jobSpecOf, jsonVariable, withPodSettings } from './job-pod.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
 import { identityTemplateOf, podSettingsOf, storeOf } from './pod-cloud-identity.ts';
@@ -30,12 +30,8 @@ const MAX_LAG_MS_MIN = 1_000;
 
 /** Builds the Job that takes one backup. Kubernetes retries the Job if its Pod or its node fails. */
 export function backupJob(resolved: ResolvedBackup): AppliedObject<Job> {
-  return {
-    apiVersion: 'batch/v1',
-    kind: 'Job',
-    metadata: backupMetadata(resolved),
-    spec: jobSpec(resolved),
-  };
+  const job = withPodSettings({ metadata: backupMetadata(resolved), spec: jobSpec(resolved) });
+  return { apiVersion: 'batch/v1', kind: 'Job', ...job };
 }
 
 /** Builds the CronJob that takes the backups of a schedule, even while the operator is not running. */
@@ -59,7 +55,10 @@ export function cronJob(
     metadata: { ...backupMetadata(resolved), name, labels: jobTemplate.metadata.labels },
     spec: cronJobSpec(
       { schedule, timeZone, suspend: isPaused(resolved), catchesUp: true },
-      { ...jobTemplate, metadata: withCommonMetadata(jobTemplate.metadata, resolved.cluster.commonMetadata) },
+      withPodSettings({
+        ...jobTemplate,
+        metadata: withCommonMetadata(jobTemplate.metadata, resolved.cluster.commonMetadata),
+      }),
       resolved.settings,
     ),
   };

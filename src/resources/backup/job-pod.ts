@@ -6,6 +6,7 @@ import type {
   ContainerResources,
   EnvVar,
   JobSpec,
+  KubeMetadata,
   PodSpec,
   PodTemplate,
   PodVolume,
@@ -93,6 +94,28 @@ export function jobSpecOf(pod: JobPod): JobSpec {
       (pod.settings.kubernetesMinor ?? 0) >= SUPPORTED_SINCE_MINOR.podFailurePolicy ? policy : undefined,
     template: podOf(pod, 'Never'),
   };
+}
+
+/** On a Job: a digest of its Pod template. A Job cannot change, so one that has not started is replaced if this differs. */
+export const POD_SETTINGS_ANNOTATION = 'etcd.etcd.io/pod-settings';
+
+/** The digest omits the job config, which can change with every report of an archive. */
+function podSettingsDigestOf({ template }: JobSpec): string {
+  const text = JSON.stringify(template, (_, value: unknown) =>
+    String(valueAt(value, 'name')).startsWith('QUORATE_') ? null : value,
+  );
+  return hash('sha256', text).slice(0, 16);
+}
+
+/** Adds `POD_SETTINGS_ANNOTATION` to a Job, or to the template of a Job. */
+export function withPodSettings<
+  T extends { readonly metadata: Partial<KubeMetadata>; readonly spec: JobSpec },
+>(job: T): T {
+  const annotations = {
+    ...job.metadata.annotations,
+    [POD_SETTINGS_ANNOTATION]: podSettingsDigestOf(job.spec),
+  };
+  return { ...job, metadata: { ...job.metadata, annotations } };
 }
 
 export function podOf(pod: JobPod, restartPolicy: 'Never' | 'Always'): PodTemplate {

@@ -5,7 +5,7 @@ import type { AppliedObject } from '../applied-object-types.ts';
 import { RESTORE_RESOURCES } from '../container-resources.ts';
 import { backupPod, cronJob } from './backup-job.ts';
 import { ARCHIVE_PORT } from './backup-job-config.ts';
-import { jobSpecOf, podOf } from './job-pod.ts';
+import { jobSpecOf, podOf, withPodSettings } from './job-pod.ts';
 import { storeVolumes, workVolume } from './job-volumes.ts';
 import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
 import { uniqueNameEndingWith } from './run-name.ts';
@@ -61,12 +61,12 @@ export function checkJob(resolved: ResolvedBackup): AppliedObject<Job> {
     ...backupPod(resolved, 'check'),
     volumes: storeVolumes(backup.spec, backup.spec.encryption),
   };
-  return {
+  return withPodSettings({
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: { ...backupMetadata(resolved), name: checkNameOf(backup), labels, annotations },
     spec: { ...jobSpecOf(pod), backoffLimit: 1, ttlSecondsAfterFinished: CHECK_TTL_SECONDS },
-  };
+  });
 }
 
 /** Requires three consecutive failures, so that a briefly overloaded node does not cause a restart. */

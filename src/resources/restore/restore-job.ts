@@ -7,7 +7,7 @@ import { membersOf } from '../backup/backup-job.ts';
 import { jobRbacObjects } from '../backup/backup-rbac.ts';
 import { secretSourcesOf } from '../backup/credential-mount-paths.ts';
 import type { JobPod } from '../backup/job-pod.ts';
-import { jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
+import { jobSpecOf, jsonVariable, withPodSettings } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
 import { identityTemplateOf, storeOf } from '../backup/pod-cloud-identity.ts';
 import type { StoreConfig } from '../backup/store-config.ts';
@@ -102,7 +102,7 @@ export function restoreObjects(resolved: ResolvedRestore): readonly AppliedObjec
     ...(cluster.hasNetworkPolicy && !isReplacing
       ? [jobPolicy({ ...metadata, name: `${restore.name}.restore` }, podLabels, [])]
       : []),
-    jobOf(resolved),
+    restoreJob(resolved),
   ];
 }
 
@@ -144,7 +144,7 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
   return { ...restoreLabelsOf(cluster), 'app.kubernetes.io/managed-by': MANAGED_BY };
 }
 
-function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
+export function restoreJob(resolved: ResolvedRestore): AppliedObject<Job> {
   const { cluster, encryption, pick, restore, settings, target, options } = resolved;
   const buildsData = options?.stage !== 'inspect';
   const isSecure = cluster.tls.client !== 'plain';
@@ -164,7 +164,7 @@ function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
     replaces: resolved.isReplacing ? { cluster: cluster.name, members: membersOf(cluster, settings) } : null,
   };
 
-  return {
+  return withPodSettings({
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: {
@@ -195,5 +195,5 @@ function jobOf(resolved: ResolvedRestore): AppliedObject<Job> {
       templates: [identityTemplateOf(resolved.store), ...(resolved.templates ?? [])],
       settings,
     }),
-  };
+  });
 }
