@@ -6,8 +6,6 @@ export const OPERATOR_EXCEPTIONS: PermissionExceptions = {
     'the OwnerReferencesPermissionEnforcement admission plugin requires it to set blockOwnerDeletion on an owner reference to the cluster',
   'get pods':
     'the agents’ Role has this permission, and the operator can only grant permissions that it holds (RBAC, "Privilege escalation prevention")',
-  'get etcdclusters.etcd.etcd.io':
-    'the operator grants it to backup Jobs, which store the spec of their cluster',
   'create pods/eviction':
     'the operator grants it to the agents’ account if a cluster has a defragmentation schedule, because that Job replaces Pods',
 };

@@ -100,7 +100,6 @@ const NOT_TO_BE_GRANTED = /attempting to grant RBAC permissions not currently he
 const MISSING: Readonly<Record<string, RegExp>> = {
   'update etcdclusters/finalizers.etcd.etcd.io': /cannot set blockOwnerDeletion/,
   'get pods': NOT_TO_BE_GRANTED,
-  'get etcdclusters.etcd.etcd.io': NOT_TO_BE_GRANTED,
   'create pods/eviction': NOT_TO_BE_GRANTED,
 };
 
