@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
 import { splitLines } from '../../src/playground/local/agent-log.ts';
 import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { agentCommandLine } from '../../src/playground/local/container-command-lines.ts';
@@ -14,7 +15,8 @@ import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { startCluster, temporaryFolder } from './support/cluster-fixture.ts';
 import { assertInvariants, callsMade, freshStarts } from './support/cluster-invariants.ts';
-import { freezeAtStart, suspendMember, whileDown } from './support/suspend-member.ts';
+import { idOf, moveLeaderTo } from './support/move-leader.ts';
+import { freezeAtStart, suspendMember, waitForEtcdRestart, whileDown } from './support/suspend-member.ts';
 import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 test('F11: a lost volume and a lagging member never form a quorum, so no acknowledged write is lost', async (t) => {
@@ -174,4 +176,36 @@ test('F16: a second Pod with the same ordinal and a clone of the volume never st
   assert.equal(scenario.journal.findLines(21, { decision: 'resume' }).length, 0);
   assert.equal(etcd.exitCode, null);
   await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
+});
+
+test('a member that has missed the new peer URL of the leader corrects its own URL, and catches up', async (t) => {
+  const scenario = await startCluster(t, { size: 3 });
+  const members = await waitUntilHealthy(scenario, 3);
+  await moveLeaderTo(scenario, 0);
+  const mislist = (ordinal: number) =>
+    createEtcd3MemberApi(scenario.clients).updatePeerUrl(
+      scenario.clientUrl(0),
+      idOf(scenario, members, ordinal),
+      `http://127.0.0.1:${ordinal + 1}`,
+      t.signal,
+    );
+
+  // As during a change of peer TLS, neither the leader nor the member can then dial the other.
+  scenario.kill(0, 'agent', 'SIGSTOP');
+  scenario.kill(2, 'agent', 'SIGSTOP');
+  await mislist(2);
+  await mislist(0);
+  const listOfThird = () => scenario.clients.of(scenario.clientUrl(2)).cluster.memberList({});
+  while (!JSON.stringify(await listOfThird()).includes('"http://127.0.0.1:1"')) {
+    t.signal.throwIfAborted();
+  }
+  const from = scenario.journal.events.length;
+  scenario.kill(2, 'etcd', 'SIGTERM');
+  await waitForEtcdRestart(scenario, 2, from);
+  scenario.kill(0, 'agent', 'SIGCONT');
+  await scenario.journal.waitForLine(0, { membershipCall: 'MemberUpdate' });
+  scenario.kill(2, 'agent', 'SIGCONT');
+
+  await scenario.journal.waitForLine(2, { decision: 'correct-peer-url', stage: 'starting' });
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), idsByName(members));
 });

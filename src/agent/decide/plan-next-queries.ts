@@ -93,8 +93,13 @@ function planWhileStarting(
   if (mayBeMigrating(view)) {
     return ASK_SOURCE;
   }
-  // The status then names the voters that etcd waits for.
-  return view.nowMs - etcd.sinceMs >= TIMEOUTS_MS.lostQuorum ? { ...NOTHING, voters: 'own' } : NOTHING;
+  if (view.nowMs - etcd.sinceMs < TIMEOUTS_MS.lostQuorum) {
+    return NOTHING;
+  }
+  // With its own list, the status names the voters that etcd waits for.
+  return isListedElsewhere(view)
+    ? { ...NOTHING, voters: 'peers', ownName: true }
+    : { ...NOTHING, voters: 'own' };
 }
 
 function planWhileRunning(view: MemberView, status: EtcdStatus, confirming: boolean): ObservationPlan {

@@ -126,8 +126,9 @@ describe('whatever an agent sees, it', () => {
       if (decision.kind === 'correct-peer-url') {
         const list = each.voters.kind === 'linearizable' ? each.voters.members : [];
         const listed = list.find((member) => member.id === decision.memberId);
-        assert.ok(each.etcd.kind === 'running' && each.etcd.status.memberId === decision.memberId);
-        assert.ok(listed !== undefined && !listed.isLearner && !each.etcd.status.isLearner);
+        const own = each.etcd.kind === 'running' ? each.etcd.status : Object(each.volume).wal;
+        assert.ok(each.etcd.kind !== 'at-gate' && own.memberId === decision.memberId);
+        assert.ok(listed !== undefined && !listed.isLearner && !own.isLearner);
         assert.equal(decision.peerUrl, peerUrlOf(each.self.names, each.self.ordinal));
         assert.notDeepEqual(listed.peerUrls, [decision.peerUrl]);
         assert.equal(each.ownName, 'published');

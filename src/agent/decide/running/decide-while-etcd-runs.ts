@@ -206,7 +206,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     );
   }
 
-  const correction = decidePeerUrl(view, status);
+  const correction = decidePeerUrl(view);
   if (correction?.kind === 'correct-peer-url') {
     return correction;
   }

@@ -3,10 +3,12 @@ import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { LocalEtcd } from '../../../model/local-etcd-state.ts';
 import { wait } from '../build-decisions.ts';
 import { megabytes } from '../disk-space/low-disk-space-protection.ts';
+import { decidePeerUrl } from '../membership/correct-peer-url.ts';
+import { mayBeMigrating } from '../migration/join-source.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { markerOf } from './volume-data-ownership.ts';
 
-/** Returns the decision while etcd is starting. The agent always waits; only the reason differs. */
+/** Returns the decision while etcd is starting. Unless its peer URL is wrong, the agent waits. */
 export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind: 'starting' }>): Decision {
   if (!etcd.alive) {
     return wait('starting', 'EtcdStarting', 'etcd is starting. Waiting for it to respond.');
@@ -24,6 +26,10 @@ export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind
         ? 'etcd has joined the cluster and follows the leader. It opens its client port when it has caught up.'
         : `etcd has joined the cluster and has a leader, but ${describeQueryError(etcd.error)}`,
     );
+  }
+  const correction = mayBeMigrating(view) ? undefined : decidePeerUrl(view);
+  if (correction !== undefined) {
+    return correction;
   }
   return view.history.isFirstStart && view.nowMs - etcd.sinceMs < TIMEOUTS_MS.firstLeader
     ? wait('starting', 'EtcdStarting', 'etcd is starting for the first time. Waiting for a leader.')
