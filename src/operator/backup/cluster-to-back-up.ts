@@ -9,6 +9,7 @@ import type { ResourceSettings } from '../../resources/operator-wide-settings.ts
 import { entriesForBackup } from '../../resources/read/observed-cluster.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import { sourceVolumeOf } from '../../resources/source-credentials.ts';
+import { PLAIN } from '../../resources/tls-mode.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
 /** Returns what a backup needs to know about its cluster, or undefined while the cluster has nothing to back up. */
@@ -44,7 +45,8 @@ export function clusterToBackUp(
         commonMetadata: cluster.spec.commonMetadata,
         jobPodTemplate: cluster.spec.jobPodTemplate,
         version,
-        tls: statefulSet.tls,
+        // While TLS is being enabled, the new Pods also accept plain text, and the old ones accept nothing else.
+        tls: observed.pods.some(({ tls }) => tls.client === 'plain') ? PLAIN : statefulSet.tls,
         ...(hasSource
           ? { source: { members: migration.members, volume: sourceVolumeOf(cluster.spec) } }
           : {}),

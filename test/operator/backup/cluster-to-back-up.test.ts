@@ -21,3 +21,14 @@ it('a cluster is still backed up if an entry that backups do not need is unreada
   assert.equal(idWith({ valid: observed.record }), observed.record.record.clusterId);
   assert.equal(idWith({}), undefined);
 });
+
+it('a backup uses TLS only when all members accept it', () => {
+  const { observed } = anObservedCluster(3);
+  const tls = { client: 'both', peer: 'prepared' };
+  const modeWith = (replaced: number) => {
+    const pods = observed.pods.map((pod) => (pod.ordinal < replaced ? { ...pod, tls } : pod));
+    const cluster = { ...observed, name: 'demo', pods, statefulSet: { ...observed.statefulSet, tls } };
+    return clusterToBackUp(Object(cluster), someSettings())?.tls.client;
+  };
+  assert.deepEqual([0, 2, 3].map(modeWith), ['plain', 'plain', 'both']);
+});
