@@ -42,7 +42,10 @@ export const createMemberPvcs: ReconcileStep = async (context, signal) => {
   return CONTINUE;
 };
 
-/** Creates a member's PVC from the current spec, unless the members have no PVCs. */
+/**
+ * Creates a member's PVC from the current spec, unless the members have no PVCs. A new class is used only after it has
+ * passed its check and reached the StatefulSet, because only the PVCs of an earlier template are repaired after a revert.
+ */
 export async function createPvc(
   { observed, records, resolved }: ReconcileContext,
   name: string,
@@ -51,7 +54,12 @@ export async function createPvc(
   const template = claimTemplateOf(resolved);
   if (template !== undefined) {
     const metadata: KubeMetadata = { ...template.metadata, name, namespace: observed.namespace };
-    await records.create(CLAIM, { ...template, metadata }, signal);
+    const { storageClassName } = observed.claimTemplate ?? template.spec ?? {};
+    await records.create(
+      CLAIM,
+      { ...template, metadata, spec: { ...template.spec, storageClassName } },
+      signal,
+    );
   }
 }
 
