@@ -17,7 +17,10 @@ export function awaitDelivery(running: Running, { url, listSha256 }: ServingJob)
   const recipient = recipientOf(running);
   if (from === undefined || recipient?.received === undefined) {
     // A recipient that restarts still has the old data, and will serve it again.
-    return delivery && wait('Delivering', `Waiting for ${delivery.to} to run. ${KEEPS_DATA}`);
+    const awaited = delivery?.to ?? (isRestarting(running) ? 'a member' : undefined);
+    return awaited === undefined
+      ? undefined
+      : wait('Delivering', `Waiting for ${awaited} to run. ${KEEPS_DATA}`);
   }
 
   const { name: to, received } = recipient;
@@ -38,6 +41,14 @@ export function awaitDelivery(running: Running, { url, listSha256 }: ServingJob)
   return active.isDryRun && nowMs - Date.parse(delivery.since) > DRY_RUN_FAILING_MS_MAX
     ? abort(running, { reason: 'Delivering', message })
     : wait('Delivering', `${message} ${KEEPS_DATA}`);
+}
+
+/** If no agent responds, the members may only be restarting, and no member could take the restored data yet. */
+function isRestarting({ active, cluster }: Running): boolean {
+  const isSilent = cluster.members.every(
+    ({ spareBytes, runs }) => spareBytes === undefined && runs === 'nothing',
+  );
+  return active.kind === 'Replace' && isSilent;
 }
 
 /** The seed is the survivor of a recovery, and otherwise the first member that runs. */
