@@ -1,9 +1,11 @@
 /** Derives, from its Pods and from Warning Events, why a Job or an archive makes no progress. */
 
+import type { KubeMetadata } from '../../adapters/kube/kubernetes-models.ts';
 import type { BackupProblem, BackupReason } from '../../api/backup-reasons.ts';
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { POD_SETTINGS_ANNOTATION } from '../../resources/backup/job-pod.ts';
 import type { StuckObject } from '../cluster/observe/read-warning-events.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './parse-jobs-and-deployments.ts';
 
@@ -21,6 +23,21 @@ type PodContext = {
 
 export function isFinishedJob({ failure, isComplete }: Pick<CachedJob, 'failure' | 'isComplete'>): boolean {
   return isComplete || failure !== undefined;
+}
+
+/** Returns whether a Job has outdated Pod settings, and no Pod that runs. The earlier settings may be why it has none. */
+export function isUnstartedAndOutdated(
+  job: CachedJob,
+  pods: readonly CachedJobPod[],
+  desired: { readonly metadata?: Pick<KubeMetadata, 'annotations'> | undefined } | undefined,
+): boolean {
+  const digest = desired?.metadata?.annotations?.[POD_SETTINGS_ANNOTATION];
+  return (
+    digest !== undefined &&
+    (job.podSettings ?? digest) !== digest &&
+    !isFinishedJob(job) &&
+    pods.every((pod) => pod.job?.uid !== job.uid || pod.phase === 'Pending' || pod.phase === 'Failed')
+  );
 }
 
 /** Returns the objects whose Events may say why they are stuck: Jobs without a Pod, and Pods that do not start. */

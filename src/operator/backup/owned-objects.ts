@@ -12,8 +12,7 @@ import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts
 import { isNameTaken } from '../objects/applied-objects.ts';
 import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
-import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
-import { isUnstartedAndOutdated } from './parse-jobs-and-deployments.ts';
+import { isUnstartedAndOutdated, sentenceOf } from './diagnose-stuck-backup-pods.ts';
 
 /** Applies every object that is missing or has changed. Returns the first failure. */
 export async function applyBackupObjects(

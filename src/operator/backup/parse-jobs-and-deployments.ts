@@ -5,7 +5,6 @@ import type {
   ContainerState,
   Deployment,
   Job,
-  KubeMetadata,
   LiveObject,
   Pod,
 } from '../../adapters/kube/kubernetes-models.ts';
@@ -87,22 +86,6 @@ export function readJob(object: LiveObject<Job>): CachedJob {
     checked: annotations?.[CHECKED_ANNOTATION],
     podSettings: annotations?.[POD_SETTINGS_ANNOTATION],
   };
-}
-
-/** Returns whether a Job has outdated Pod settings, and no Pod that runs. The earlier settings may be why it has none. */
-export function isUnstartedAndOutdated(
-  job: CachedJob,
-  pods: readonly CachedJobPod[],
-  desired: { readonly metadata?: Pick<KubeMetadata, 'annotations'> | undefined } | undefined,
-): boolean {
-  const digest = desired?.metadata?.annotations?.[POD_SETTINGS_ANNOTATION];
-  return (
-    digest !== undefined &&
-    (job.podSettings ?? digest) !== digest &&
-    !job.isComplete &&
-    job.failure === undefined &&
-    pods.every((pod) => pod.job?.uid !== job.uid || pod.phase === 'Pending' || pod.phase === 'Failed')
-  );
 }
 
 export function readDeployment(object: LiveObject<Deployment>): CachedDeployment {

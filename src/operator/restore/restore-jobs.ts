@@ -22,12 +22,11 @@ import {
   targetDigestOf,
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { stuckObjects } from '../backup/diagnose-stuck-backup-pods.ts';
+import { isUnstartedAndOutdated, stuckObjects } from '../backup/diagnose-stuck-backup-pods.ts';
 import { findSingleNodeClaim } from '../backup/owned-objects.ts';
 import {
   failureOf,
   isComplete,
-  isUnstartedAndOutdated,
   obstacleIn,
   readJob,
   readJobPod,

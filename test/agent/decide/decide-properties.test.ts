@@ -127,7 +127,7 @@ describe('whatever an agent sees, it', () => {
         const list = each.voters.kind === 'linearizable' ? each.voters.members : [];
         const listed = list.find((member) => member.id === decision.memberId);
         const own = each.etcd.kind === 'running' ? each.etcd.status : Object(each.volume).wal;
-        assert.ok(each.etcd.kind !== 'at-gate' && own.memberId === decision.memberId);
+        assert.ok(['running', 'starting'].includes(each.etcd.kind) && own.memberId === decision.memberId);
         assert.ok(listed !== undefined && !listed.isLearner && !own.isLearner);
         assert.equal(decision.peerUrl, peerUrlOf(each.self.names, each.self.ordinal));
         assert.notDeepEqual(listed.peerUrls, [decision.peerUrl]);
