@@ -88,6 +88,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   { world: aClusterObjectSet(), etcdbackups: { spec: { ...LOCAL, ttl: '1h' }, status: COMPLETE } },
   { etcdbackups: { spec: LOCAL } },
+  { etcdbackups: { spec: { ...LOCAL, schedule: '@daily' } }, hasMore: true },
   { etcdbackups: GOOD, etcdrestores: { spec: { clusterName: 'demo', backupName: 'one' } } },
   {
     world: {
@@ -166,7 +167,7 @@ async function recordRequests(situation: Situation, asked: RecordedRequest[]): P
   const ended = Promise.all([
     createBackupController({
       ...options,
-      childOf: () => undefined,
+      childOf: () => (situation.hasMore && world === undefined ? { uid: 'one', mark: '1' } : undefined),
       events: { record: () => {} },
       logger: createLogger('silent', {}),
     }).run(stop.signal),

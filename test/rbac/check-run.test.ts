@@ -10,7 +10,6 @@ const EXCEPTED = [
   { apiGroups: [''], resources: ['pods'], verbs: ['get'] },
   { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
   { apiGroups: ['etcd.etcd.io'], resources: ['etcdclusters/finalizers'], verbs: ['update'] },
-  { apiGroups: ['etcd.etcd.io'], resources: ['etcdclusters'], verbs: ['get'] },
 ];
 const RULES = [...EXCEPTED, { apiGroups: [''], resources: ['pods'], verbs: ['list'] }];
 const SECRETS = [{ apiGroups: [''], resources: ['secrets'], verbs: ['get', 'create'] }];
@@ -51,7 +50,7 @@ function assertProblems(actual: readonly string[], ...patterns: readonly RegExp[
 describe('the permission check of a test run', () => {
   it('passes if every account used exactly its permissions', () => {
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS]), []);
-    assert.equal(Object.keys(OPERATOR_EXCEPTIONS).length, 4);
+    assert.equal(Object.keys(OPERATOR_EXCEPTIONS).length, 3);
   });
 
   it('accepts the calls of the chart’s Jobs, and denials only after an uninstall', () => {
