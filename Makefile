@@ -175,10 +175,13 @@ test-scenario: bundle etcd ## Run real agents and real etcd through the failure 
 test-e2e: bundle etcd manifests ## Run the end-to-end tests on a real cluster; needs KUBECONFIG and QUORATE_E2E_LOAD_IMAGE (see test/e2e/README.md)
 	$(NODE) scripts/run-tests.ts e2e $(ARGS)
 
-.PHONY: campaign
+.PHONY: campaign campaign-chart
 campaign: bundle etcd ## Run random edits, reverts, restores and faults on the test cluster; SEED=N, SEEDS=COUNT, or STEPS=FILE to replay
+campaign-chart: bundle etcd ## Run such a campaign on releases of the etcd chart; HELM_MAJOR=3 selects Helm 3
+campaign campaign-chart:
 	@CAMPAIGN_SEED=$(or $(SEED),$$(($$(date +%s) % 1000000))) CAMPAIGN_SEEDS=$(SEEDS) CAMPAIGN_STEPS='$(abspath $(STEPS))' \
-	  $(if $(QUORATE_E2E_KUBE),,.ci/with-kubernetes) $(NODE) scripts/e2e/run-e2e.ts test/e2e/exclusive/campaign.test.ts
+	  QUORATE_E2E_HELM=$(HELM_MAJOR) \
+	  $(if $(QUORATE_E2E_KUBE),,.ci/with-kubernetes) $(NODE) scripts/e2e/run-e2e.ts test/e2e/exclusive/$@.test.ts
 
 .PHONY: test-on-call
 test-on-call: bundle etcd manifests ## Cause a dozen failures on a real cluster with Prometheus, and check each alert and its remedy

@@ -24,7 +24,12 @@ const IGNORED_VARIABLE = /^QUORATE_(CLUSTER_UID|TLS_.*_TRUST)$/;
 
 /** @throws Finding */
 export function compareObjects(used: readonly AnyModel[], fresh: readonly AnyModel[]): void {
-  const difference = findDifference(normalize(used), normalize(fresh), '');
+  compareSpecs(normalize(used), normalize(fresh));
+}
+
+/** @throws Finding */
+export function compareSpecs(used: AnyModel, fresh: AnyModel): void {
+  const difference = findDifference(used, fresh, '');
   if (difference !== undefined) {
     throw new Finding('equalsNewCluster', difference);
   }

@@ -140,15 +140,15 @@ function drawEdit(random: Prng, spec: AnyModel): CommitStep {
   return { kind: 'edit', fields, ...(random.chance(0.3) && { defect: random.pick(defects) }) };
 }
 
-function drawFault(
+export function drawFault(
   random: Prng,
   faults: readonly Fault[] = [...MEMBER_FAULTS, ...PLATFORM_FAULTS],
-): Operation {
+): Extract<Operation, { kind: 'fault' }> {
   const fault = random.pick(faults);
   return { kind: 'fault', fault, member: random.below(5), forMs: random.between(10_000, 45_000) };
 }
 
-function pickWeighted<T>(random: Prng, choices: readonly (readonly [weight: number, T])[]): T {
+export function pickWeighted<T>(random: Prng, choices: readonly (readonly [weight: number, T])[]): T {
   let rest = random.next() * choices.reduce((sum, [weight]) => sum + weight, 0);
   const choice = choices.find(([weight]) => {
     rest -= weight;
@@ -157,8 +157,11 @@ function pickWeighted<T>(random: Prng, choices: readonly (readonly [weight: numb
   return (choice ?? random.pick(choices))[1];
 }
 
+/** What the campaigns of the operator and of the chart have in common. */
+export type Steps = { readonly seed: number; readonly steps: readonly object[] };
+
 /** Formats a campaign as JSON with one step on each line. */
-export function formatCampaign({ steps, ...start }: Campaign): string {
+export function formatCampaign({ steps, ...start }: Steps): string {
   const lines = steps.map((step) => `  ${JSON.stringify(step)}`);
   return `${JSON.stringify(start).slice(0, -1)},"steps":[\n${lines.join(',\n')}\n]}`;
 }

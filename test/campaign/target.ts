@@ -60,6 +60,7 @@ export type Check =
   | 'upgradeIsBackedUp'
   | 'causeIsNamed'
   | 'restoreSucceeds'
+  | 'parentRollsBack'
   | 'converges'
   | 'equalsNewCluster';
 

@@ -167,13 +167,13 @@ export class KubeTarget implements Target {
 
   async verify(snapshot: Snapshot): Promise<void> {
     const writes = [...this.clients.writes];
-    const stored = await this.#eventually(() => this.clients.readAll());
+    const stored = await this.eventually(() => this.clients.readAll());
     checkWrites(writes, stored, snapshot.restores, ({ spec, metadata }) => {
       const times = this.#requestedMs.get(spec.backupName ?? '') ?? [];
       return times.findLast((ms) => ms < Date.parse(metadata.creationTimestamp) + 1_000) ?? 0;
     });
     compareMembers(snapshot);
-    await this.#eventually(async () => {
+    await this.eventually(async () => {
       if (this.clients.isOpen === (snapshot.cluster.spec.security.auth?.enabled === true)) {
         throw new Finding('equalsNewCluster', 'authentication in etcd differs from the spec');
       }
@@ -190,7 +190,7 @@ export class KubeTarget implements Target {
       'the new cluster has its objects',
       () => this.#twin.view.cluster(NAME)?.status && this.#twin.view.statefulSet(NAME),
     );
-    await this.#eventually(async () =>
+    await this.eventually(async () =>
       compareObjects(await objectsIn(this.#space), await objectsIn(this.#twin)),
     );
     await kubectl.must(['apply', '--filename=-'], { input: manifestOf({ spec }) });
@@ -226,11 +226,17 @@ export class KubeTarget implements Target {
       '--patch={"spec":{"backupBeforeDelete":null}}',
     ]);
     await kubectl.run(['delete', 'etcdrestores,etcdbackups,etcdclusters', '--all', '--wait=false']);
+    await kubectl.run([
+      'delete',
+      'statefulsets,jobs',
+      '--selector=app.kubernetes.io/managed-by=Helm',
+      '--wait=false',
+    ]);
     return stdout;
   }
 
   /** Repeats a check that a fault of the platform, which another campaign has caused, can interrupt. */
-  async #eventually<T>(attempt: () => Promise<T>): Promise<T> {
+  async eventually<T>(attempt: () => Promise<T>): Promise<T> {
     for (let left = 10; ; left -= platform.fault === undefined ? 1 : 0) {
       try {
         return await attempt();

@@ -1,0 +1,27 @@
+/** Random values, upgrades, rollbacks and faults on releases of the etcd chart. See docs/contributing/testing.md. */
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { withFields } from '../../campaign/commits.ts';
+import { drawChartCampaign } from '../../campaign/draw-chart-campaign.ts';
+import { testCampaigns } from '../campaign/campaign-test.ts';
+import { ChartRun } from '../campaign/chart-run.ts';
+import { backupValues, openRelease } from '../support/helm-release.ts';
+import { applyS3Credentials } from '../support/s3-store.ts';
+
+testCampaigns('a campaign of random Helm operations keeps every invariant', {
+  draw: drawChartCampaign,
+  saved: 'saved-chart',
+  command: 'make campaign-chart',
+  prepare: async (shared) => {
+    const resources = { requests: { cpu: '100m' } };
+    const fixed = { fullnameOverride: 'demo', backup: await backupValues(shared), resources, image: {} };
+
+    return async (own, target, { values, steps }) => {
+      const testbed = { ...own, folder: join(own.folder, own.space.namespace) };
+      mkdirSync(testbed.folder);
+      await applyS3Credentials(testbed.space);
+      return new ChartRun(testbed, await openRelease(testbed), target, withFields(fixed, values), steps);
+    };
+  },
+});
