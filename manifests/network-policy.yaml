@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:471aefca2c426b31686bb37d5075db3902547b231708f31ce12d468d5f281f8f
+# Sources: sha256:275883091a66d406455fd278f3f7361387ab8f4b10138457f1b774fcfaf4bba8
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

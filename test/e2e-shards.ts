@@ -19,13 +19,18 @@ function chartShards(helm: string, suffix: string): readonly TestGroup[] {
     e2eShard(
       `e2e-chart${suffix}`,
       `the etcd chart with Helm ${helm}: its lifecycle, the switch from Bitnami, and the move to the operator`,
-      ['exclusive/chart-lifecycle', 'exclusive/chart-switching', 'exclusive/chart-bitnami-values'],
+      [
+        'exclusive/chart-lifecycle',
+        'exclusive/chart-switching',
+        'exclusive/chart-switch-keeps',
+        'exclusive/chart-bitnami-values',
+      ],
       env,
     ),
     e2eShard(
       `e2e-chart-faults${suffix}`,
       `the etcd chart with Helm ${helm}: incidents, reverts, late Secrets, and the upgrade from its first release`,
-      ['exclusive/chart-incidents', 'exclusive/chart-reverts'],
+      ['exclusive/chart-incidents', 'exclusive/chart-reverts', 'exclusive/chart-requests'],
       env,
     ),
   ];
@@ -167,6 +172,18 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     ...e2eShard('e2e-overlaps', 'the saved campaigns of overlapping operations', ['exclusive/campaign']),
     budgetMinutes: 40,
   },
+  e2eShard(
+    'e2e-renewed-ca',
+    'a CA of cert-manager that expires twice, for the chart and the operator',
+    ['exclusive/chart-renewed-ca'],
+    PLAIN,
+  ),
+  e2eShard(
+    'e2e-chart-overlaps',
+    'the saved campaigns of the etcd chart',
+    ['exclusive/campaign-chart'],
+    PLAIN,
+  ),
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',

@@ -182,6 +182,15 @@ groups:
           summary: Certificate of an etcd cluster is about to expire
           description: Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }} and has not been renewed. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
           runbook_url: docs/runbooks/EtcdCertificateExpiring.md
+      - alert: EtcdCaNotLoaded
+        expr: max by (cluster, namespace) (quorate_certificate_ca_outdated{cluster!="",member!=""}) == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: etcd cluster has not loaded its renewed CA
+          description: Members of cluster {{ $labels.namespace }}/{{ $labels.cluster }} still trust only an earlier CA, and will reject connections when it expires. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
+          runbook_url: docs/runbooks/EtcdCaNotLoaded.md
       - alert: EtcdVersionHasKnownBugs
         expr: (max by (cluster, namespace) (quorate_cluster_known_bugs) or max by (cluster, namespace) (last_over_time(quorate_cluster_known_bugs[4m]))) == 1
         for: 1h

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:471aefca2c426b31686bb37d5075db3902547b231708f31ce12d468d5f281f8f
+# Sources: sha256:275883091a66d406455fd278f3f7361387ab8f4b10138457f1b774fcfaf4bba8
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---
@@ -276,6 +276,15 @@ spec:
             summary: Certificate of an etcd cluster is about to expire
             description: Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }} and has not been renewed. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdCertificateExpiring.md
+        - alert: EtcdCaNotLoaded
+          expr: max by (cluster, namespace) (quorate_certificate_ca_outdated{cluster!="",member!=""}) == 1
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: etcd cluster has not loaded its renewed CA
+            description: Members of cluster {{ $labels.namespace }}/{{ $labels.cluster }} still trust only an earlier CA, and will reject connections when it expires. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
+            runbook_url: docs/runbooks/EtcdCaNotLoaded.md
         - alert: EtcdVersionHasKnownBugs
           expr: (max by (cluster, namespace) (quorate_cluster_known_bugs) or max by (cluster, namespace) (last_over_time(quorate_cluster_known_bugs[4m]))) == 1
           for: 1h

@@ -108,7 +108,7 @@ function jwtParts(): object {
   return { flag, ...signingKeyPartsOf(spec) };
 }
 
-/** The digests restart the members during a CA rotation, which the chart does not do. */
+/** The digests restart the members of an EtcdCluster during a CA rotation. In the chart, the agents do that. */
 function withoutTrustDigests({ metadata, spec }: MemberPodTemplate): MemberPodTemplate {
   const initContainers = spec.initContainers.map(({ env = [], ...agent }) => ({
     ...agent,
@@ -130,6 +130,8 @@ function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobS
     podTemplate: undefined,
     templates: [],
   };
+  // A PVC would make a restore depend on a provisioner and a quota that the members may not need.
+  const work = workVolume({ volumeSize: '', storageClassName: undefined });
   const restore: JobPod = {
     ...plain,
     defaultResources: RESTORE_RESOURCES,
@@ -139,7 +141,7 @@ function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobS
       { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
     ],
     ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
-    volumes: [API_VOLUME, workVolume({ volumeSize: '', storageClassName: undefined })],
+    volumes: [API_VOLUME, { ...work, volume: { name: work.volume.name, emptyDir: {} } }],
   };
   return {
     plain: unattended(plain),
@@ -203,7 +205,9 @@ function storeItemsOf(type: StoreConfig['storageType']): readonly object[] {
 
 function chartRules(): object {
   const rule = (resource: string, resourceNames: readonly string[], ...verbs: readonly string[]) => ({
-    apiGroups: [{ statefulsets: 'apps', jobs: 'batch' }[resource] ?? ''],
+    apiGroups: [
+      { statefulsets: 'apps', jobs: 'batch', networkpolicies: 'networking.k8s.io' }[resource] ?? '',
+    ],
     resources: [resource],
     ...(resourceNames.length === 0 ? {} : { resourceNames }),
     verbs,
@@ -216,6 +220,7 @@ function chartRules(): object {
   const common = [
     ...ending,
     rule('pods', [], 'patch'),
+    rule('pods', pods, 'update'),
     rule(
       'persistentvolumeclaims',
       pods.map((_, ordinal) => claimNameOf(NAME, ordinal)),
@@ -243,12 +248,20 @@ function chartRules(): object {
   return {
     // The agents get this rule unless the release has neither a password nor TLS.
     password: [rule('secrets', [NAME, connectionSecret], 'get', 'update')],
+    // With TLS, an agent restarts its member for a renewed CA, and copies the CA of a provided certificate.
+    tls: [rule('pods', pods, 'delete')],
+    providedCa: [
+      rule('secrets', [serverSecret, clientSecret], 'get', 'update'),
+      rule('secrets', [peerSecret], 'get'),
+    ],
+    networkPolicy: [rule('networkpolicies', [], 'list')],
     prepare: [
       ...common,
       rule('jobs', [], 'list', 'delete'),
+      rule('statefulsets', [], 'create'),
       rule('statefulsets', [NAME], 'get', 'update', 'delete'),
     ],
-    setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'delete')],
+    setup: [...common, rule('statefulsets', [NAME], 'get', 'update'), rule('pods', pods, 'delete')],
     backup: [...ending, rule('configmaps', [NAMES.formation], 'get')],
     defrag: ending,
   };

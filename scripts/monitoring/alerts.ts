@@ -281,6 +281,16 @@ export const ALERTS: readonly Alert[] = [
     description: `Certificate {{ $labels.certificate }} of cluster ${CLUSTER} expires in {{ $value | humanizeDuration }} and has not been renewed. ${FIND_CAUSE}`,
   },
   {
+    name: 'EtcdCaNotLoaded',
+    expression: `max by (cluster, namespace) (quorate_certificate_ca_outdated${MANAGED_MEMBERS}) == 1`,
+    chartExpression: (release) =>
+      `max by (cluster, namespace) (quorate_certificate_ca_outdated${scrapedFrom(release, 'agent')}) == 1`,
+    for: '30m',
+    severity: 'warning',
+    summary: 'etcd cluster has not loaded its renewed CA',
+    description: `Members of cluster ${CLUSTER} still trust only an earlier CA, and will reject connections when it expires. ${FIND_CAUSE}`,
+  },
+  {
     name: 'EtcdVersionHasKnownBugs',
     expression: `${maxPerCluster('quorate_cluster_known_bugs')} == 1`,
     for: '1h',

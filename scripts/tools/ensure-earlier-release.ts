@@ -13,6 +13,7 @@ export const FORMAT_1_COMMIT = '604ccd6';
 export const RESTORE_FORMAT_1_COMMIT = 'c71bb81';
 /** This commit defines the first release of the etcd chart, and format 1 of its entry in the formation ConfigMap. */
 export const CHART_FORMAT_1_COMMIT = 'd8f18d8e';
+export const LAST_RELEASE_COMMIT = '1c216ef3';
 
 const root = join(import.meta.dirname, '..', '..');
 /** The build includes the installation of the commit's npm packages. */

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { type Decision, STAGES } from '../model/agent-decision.ts';
-import type { AgentStatus } from '../model/agent-status.ts';
+import { type AgentStatus, hasOutdatedCa } from '../model/agent-status.ts';
 import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 
 /** The kinds of client request that the agent measures. Both need a quorum. */
@@ -76,6 +76,14 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
       registers,
     }),
     registerCertificateExpiry: (certificates) => {
+      new Gauge({
+        name: 'quorate_certificate_ca_outdated',
+        help: '1 if etcd has not loaded the CAs that are mounted in the Pod, which needs a restart.',
+        registers,
+        collect() {
+          this.set(Number(hasOutdatedCa(certificates())));
+        },
+      });
       new Gauge({
         name: 'quorate_certificate_expiry_seconds',
         help: 'Seconds until a certificate in the Pod expires. Negative if it has expired.',

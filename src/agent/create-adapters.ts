@@ -165,7 +165,7 @@ async function openEtcd(
   const { names, tls, sourceCredentials, listenAddress } = config;
   const identity = () => certificates.etcdClientMaterial;
   const own = createEtcd3Clients(tls.dialsTls ? dialingTls(find) : find, identity);
-  const password = async () => (await import('./password/read-root-password.ts')).readRootPassword(config);
+  const password = async () => (await import('./chart/read-root-password.ts')).readRootPassword(config);
   const credentials = config.syncsPassword
     ? { password, material: undefined }
     : await readSourceCredentials(sourceCredentials);

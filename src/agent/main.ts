@@ -11,6 +11,7 @@ import { errorText } from '../runtime/error-text.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
 import { createBitnamiFilesUpdater } from './act/update-bitnami-files.ts';
 import { createAgentMetrics } from './agent-metrics.ts';
+import type { PasswordLoopDeps } from './chart/run-password-sync.ts';
 import type { AgentConfig } from './config.ts';
 import { type AgentAdapters, createAgentAdapters } from './create-adapters.ts';
 import { createLoop, selfOf } from './create-control-loop.ts';
@@ -23,7 +24,6 @@ import type { StatusServerDeps } from './http/status-server.ts';
 import { PeerDiagnosis } from './observe/peer-diagnosis.ts';
 import { WriteProbe } from './observe/performance-monitor.ts';
 import { findPortInUse } from './observe/port-in-use.ts';
-import type { PasswordLoopDeps } from './password/run-password-sync.ts';
 import { MemberCertificates } from './tls/member-certificates.ts';
 import { Waker } from './waker.ts';
 
@@ -81,6 +81,11 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     { config, auth: ports.auth, status: () => board.status, logger },
     signal,
   );
+  if (config.syncsPassword && config.tls.folders.peer !== undefined) {
+    const { runCaRenewal } = await import('./tls/run-ca-renewal.ts');
+    const peerMaterial = () => certificates.materialOf('peer');
+    void runCaRenewal({ ...ports, config, status: () => board.status, peerMaterial, logger }, signal);
+  }
   const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal, passwords };
   const listeners = createListeners({ ...parts, registry: metrics.registry, leave: loop.hook.run });
 
@@ -111,7 +116,7 @@ async function startPasswordSync(
 ): Promise<PasswordSync> {
   const { syncsPassword, isEphemeral } = deps.config;
   const waker = new Waker(systemClock);
-  const loaded = syncsPassword ? await import('./password/run-password-sync.ts') : undefined;
+  const loaded = syncsPassword ? await import('./chart/run-password-sync.ts') : undefined;
   const sync = loaded?.runPasswordSync({ ...deps, sleep: (ms) => waker.sleep(ms, signal) }, signal);
   return {
     wake: () => waker.wake(),

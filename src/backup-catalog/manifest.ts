@@ -50,6 +50,8 @@ export const manifestSchema = v.object({
     parent: v.exactOptional(v.string()),
     /** Empty for a new cluster and for a copy. Absent if the lineage is unknown, as in layouts 1 to 3. */
     replaces: v.exactOptional(replacesSchema),
+    /** The values of `restore.name` that a release of the etcd chart has used. */
+    usedRestores: v.exactOptional(v.array(v.string())),
     /** When the EtcdCluster was created. */
     createdAt: v.exactOptional(v.pipe(v.string(), v.isoTimestamp())),
     /** The time of the first snapshot of this history, which retention may have deleted. */

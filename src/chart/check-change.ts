@@ -12,8 +12,9 @@ import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import { isOutagePlanned } from '../model/restore-progress-record.ts';
 import { type MissingVoters, missingVoters } from '../model/voters-without-pods.ts';
-import { portsOf } from '../resources/chart-annotation.ts';
-import { type ChartConfig, hasTls } from './config.ts';
+import { type ChartSecurity, portsOf } from '../resources/chart-annotation.ts';
+import { tlsAnnotationOf } from '../resources/tls-mode.ts';
+import { type ChartConfig, hasTls, INHERITED_FIELDS, tlsModeOf } from './config.ts';
 import type { ReleaseFacts } from './observe-release.ts';
 import { joinedSizeOf, oldestVersionRun } from './recorded-state.ts';
 import { checkRestoreName } from './restore-requests.ts';
@@ -29,7 +30,11 @@ export type ChangeObjection =
 
 export const TO_SKIP_CHECKS = 'To accept the risk, set skipHealthChecks=true.';
 
-export function checkChange(config: ChartConfig, release: ReleaseFacts): ChangeObjection | undefined {
+export function checkChange(
+  config: ChartConfig,
+  release: ReleaseFacts,
+  isRollback = false,
+): ChangeObjection | undefined {
   // Helm rolls back to the current revision after a refused upgrade, and Argo CD applies it at every sync.
   if (release.annotation?.setupJob === config.setupJob && release.statefulSet?.replicas === config.size) {
     return undefined;
@@ -39,13 +44,16 @@ export function checkChange(config: ChartConfig, release: ReleaseFacts): ChangeO
     return { kind: 'wait', message: deleting };
   }
   const message =
+    checkDisablingTls(config, release, isRollback) ??
     checkCompatibility(config, release) ??
+    (isRollback ? undefined : checkClaims(config, release)) ??
     checkVolumes(config, release) ??
     checkStoppedSize(config, release) ??
     (isUnformed(release) ? undefined : checkClientPort(config, release));
   return message === undefined
     ? (awaitDeparture(config, release) ??
         checkScaleDown(config, release) ??
+        checkSecurityOrder(config, release) ??
         checkDisabling(config, release) ??
         checkRestart(config, release))
     : { kind: 'refuse', message };
@@ -80,13 +88,61 @@ function checkValues({ version, options, connectionKeys, backup }: ChartConfig):
     : undefined;
 }
 
-/** Authentication can be enabled and disabled. TLS cannot, and the source of the certificates cannot change. */
-function checkSecurity({ security }: ChartConfig, release: ReleaseFacts): string | undefined {
-  const before = (release.recorded ?? release.annotation)?.security ?? security;
-  const isAllowed = before === security || !(hasTls({ security }) || hasTls({ security: before }));
-  return isAllowed || isUnformed(release)
+function currentSecurityOf({ security }: ChartConfig, release: ReleaseFacts): ChartSecurity {
+  return isUnformed(release) ? security : ((release.recorded ?? release.annotation)?.security ?? security);
+}
+
+function changesTls(config: ChartConfig, release: ReleaseFacts): boolean {
+  return hasTls(config) !== hasTls({ security: currentSecurityOf(config, release) });
+}
+
+/** Members with and without TLS cannot connect to each other, and neither can members with different CAs. */
+function checkSecurity(config: ChartConfig, release: ReleaseFacts): string | undefined {
+  const { security, size, isEphemeral } = config;
+  const before = currentSecurityOf(config, release);
+  if (changesTls(config, release) && !isEphemeral) {
+    return size === 1
+      ? undefined
+      : `TLS can be ${hasTls(config) ? 'enabled' : 'disabled'} only while the cluster has one member. First upgrade with these values and replicaCount=1, and then scale back in another upgrade.`;
+  }
+  return before === security || !(hasTls(config) || hasTls({ security: before }))
     ? undefined
-    : `The chart cannot change the security of an existing cluster from "${before}" to "${security}". Keep the values tls.*, or restore a backup into a new release.`;
+    : `The chart cannot change the security of this cluster from "${before}" to "${security}". Keep the values tls.*, or restore a backup into a new release.`;
+}
+
+/**
+ * An upgrade without TLS has probably lost its values, so only a rollback disables TLS. A release with a password would
+ * start with the certificates of cert-manager, whose Secrets it reuses.
+ */
+function checkDisablingTls(
+  config: ChartConfig,
+  release: ReleaseFacts,
+  isRollback: boolean,
+): string | undefined {
+  const reusesSecrets =
+    config.security === 'password' && currentSecurityOf(config, release) === 'tls-cert-manager';
+  return changesTls(config, release) && !hasTls(config) && (!isRollback || reusesSecrets)
+    ? 'The cluster uses TLS, and these values would disable it. Set tls.enabled=true and the other values tls.* as before, or restore a backup into a new release.'
+    : undefined;
+}
+
+/**
+ * A new member cannot join members that have other certificates than its own, and Kubernetes replaces those members only
+ * after the new ones are ready.
+ */
+function checkSecurityOrder(config: ChartConfig, release: ReleaseFacts): ChangeObjection | undefined {
+  const { size, security } = config;
+  const { pods, annotation, statefulSet } = release;
+  const joined = isUnformed(release) ? 0 : (joinedSizeOf(release) ?? 0);
+  if (changesTls(config, release) && joined > 1) {
+    return { kind: 'wait', message: 'TLS can change only after all members but one have left the cluster.' };
+  }
+
+  const mode = tlsAnnotationOf(tlsModeOf(security));
+  const isMixed = pods.some(({ ordinal, tls }) => ordinal < joined && tlsAnnotationOf(tls) !== mode);
+  const message = `Members cannot join while authentication or TLS changes. First upgrade with these values and replicaCount=${joined}, and then scale up in another upgrade.`;
+  const isUnderWay = annotation?.security === security || (statefulSet?.replicas ?? 0) >= size;
+  return size > joined && isMixed ? { kind: isUnderWay ? 'wait' : 'refuse', message } : undefined;
 }
 
 /** Returns whether no member has started yet. */
@@ -235,13 +291,21 @@ function checkClientPort(config: ChartConfig, { annotation, pods }: ReleaseFacts
     : `The client port cannot change while members run, because the agents could not reach the other members. Set containerPorts.client=${client}, and change service.ports.client instead. Or first ${remedy}, and wait until the Pods are gone.`;
 }
 
+/** The hook replaces the StatefulSet if only its inherited fields cannot be kept, or if an earlier revision returns. */
+function checkClaims(config: ChartConfig, { annotation }: ReleaseFacts): string | undefined {
+  const { name, namespace } = config;
+  const [before, after] = [annotation ?? config, config].map(
+    ({ claimDigest, valuesClaimDigest }) => valuesClaimDigest ?? claimDigest,
+  );
+  return before === after || before === INHERITED_FIELDS
+    ? undefined
+    : `Kubernetes does not allow the persistence values of a StatefulSet to change. To grow the volumes, expand each PVC, run \`kubectl --namespace ${namespace} delete statefulset ${name} --cascade=orphan\`, and upgrade again.`;
+}
+
 function checkVolumes(config: ChartConfig, release: ReleaseFacts): string | undefined {
   const { name, namespace, restore } = config;
-  const { annotation, restores } = release;
+  const { restores } = release;
   const kubectl = `kubectl --namespace ${namespace}`;
-  if (annotation !== undefined && annotation.claimDigest !== config.claimDigest) {
-    return `Kubernetes does not allow the persistence values of a StatefulSet to change. To grow the volumes, expand each PVC, run \`${kubectl} delete statefulset ${name} --cascade=orphan\`, and upgrade again.`;
-  }
   const willRestore = restore !== null && !restores.history.some(({ name: used }) => used === restore.name);
   if (formationOf(release) !== 'Formed' || volumesLeftBy(release)?.length !== 0 || willRestore) {
     return undefined;

@@ -3,11 +3,16 @@
 import { posix } from 'node:path';
 import * as v from 'valibot';
 import type { PasswordVerdict } from '../adapters/etcd/auth-api.ts';
-import type { LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
+import type { LiveObject, NetworkPolicy, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { schemaFor } from '../adapters/kube/object-schema.ts';
+import { parseQuantity } from '../api/quantity.ts';
+import { valueAt } from '../api/validation/value-at-field-path.ts';
+import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
 import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../model/etcd-version.ts';
+import { portsOf } from '../resources/chart-annotation.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
 import { DATA_VOLUME } from '../resources/object-names.ts';
+import { evaluateTraffic, isolates } from '../resources/read/evaluate-network-policies.ts';
 import { parseJwtFlag, readForeignEtcdContainer } from '../resources/read/foreign-etcd-container.ts';
 import type { ObservedPod } from '../resources/read/observed-cluster.ts';
 import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
@@ -55,7 +60,10 @@ export function checkOldStatefulSet(config: ChartConfig, set: LiveObject<Statefu
   }
   const replicas = readStatefulSet(set)?.replicas;
   return replicas === size
-    ? (checkOldVolumes(config, set) ?? checkOldDataDirectory(config, set) ?? checkOldTokens(config, set))
+    ? (checkOldVolumes(config, set) ??
+        checkOldDataDirectory(config, set) ??
+        checkOldTokens(config, set) ??
+        checkOldQuota(config, set))
     : `The size must not change during the switch. Set replicaCount=${replicas}.`;
 }
 
@@ -76,6 +84,11 @@ function checkOldVolumes(config: ChartConfig, set: LiveObject<StatefulSet>): str
   }
   if (hasClaims === (config.isEphemeral ?? false)) {
     return `The kind of volume must not change during the switch. Set persistence.enabled=${hasClaims}.`;
+  }
+  const claim = set.spec?.volumeClaimTemplates?.find(({ metadata }) => metadata?.name === DATA_VOLUME);
+  const size = claim?.spec?.resources?.requests?.['storage'];
+  if (size !== undefined && parseQuantity(size) !== parseQuantity(config.volumeSize)) {
+    return `The size of the volumes must not change during the switch. Set persistence.size=${size}.`;
   }
   return hasClaims || config.size >= EPHEMERAL_SIZE_MIN
     ? undefined
@@ -99,6 +112,65 @@ function checkOldDataDirectory(config: ChartConfig, set: LiveObject<StatefulSet>
   ].find(Boolean);
   return other
     ? `The old members keep data in ${other}, where this chart would not find it. ${useMigration(config)}`
+    : undefined;
+}
+
+/** The agent limits the quota to what the volume can hold. The values must name a quota that is lower than before. */
+function checkOldQuota(
+  { options, volumeSize, isEphemeral }: ChartConfig,
+  set: LiveObject<StatefulSet>,
+): string | undefined {
+  const old = Number(etcdOf(set).flagOf('quota-backend-bytes')) || QUOTA_BYTES_DEFAULT;
+  const named = Number(valueAt(options, 'quotaBackendBytes')) || undefined;
+  const fitting = isEphemeral ? Infinity : quotaFitting(parseQuantity(volumeSize) ?? 0);
+  const quota = Math.min(named ?? QUOTA_BYTES_DEFAULT, fitting);
+  if (quota >= old || quota === named) {
+    return undefined;
+  }
+  return old <= fitting
+    ? `The switch would lower the quota of the database. To keep it, set extraArgs.quota-backend-bytes=${old}.`
+    : `The switch would lower the quota of the database from ${old} to ${quota} bytes, because a volume of ${volumeSize} must also hold the WAL and a second copy of the database. Grow the volumes first, or accept that with extraArgs.quota-backend-bytes=${fitting}.`;
+}
+
+/** NetworkPolicies add up, so the policy of the release can open what other policies have closed, or close what was open. */
+export function checkOldReachability(
+  config: ChartConfig,
+  set: LiveObject<StatefulSet>,
+  policies: readonly NetworkPolicy[],
+): string | undefined {
+  const { name, namespace, networkPolicy } = config;
+  if (networkPolicy === undefined) {
+    return undefined;
+  }
+  const { client } = portsOf(config);
+  const { metadata, spec } = set.spec?.template ?? {};
+  const pod = { namespace, labels: metadata?.labels ?? {}, portNames: { client } };
+  const isOpen = (
+    among: readonly NetworkPolicy[],
+    connection: Parameters<typeof evaluateTraffic>[1],
+  ): boolean => evaluateTraffic(among, connection) === 'allowed';
+
+  // The release replaces its own policies.
+  const ownNames = [name, `${name}-members`];
+  const others = policies.filter((policy) => !ownNames.includes(policy.metadata.name));
+  const values = (
+    [
+      ['allowExternal', 'Ingress', { from: undefined, to: pod, port: client }],
+      ['allowExternalEgress', 'Egress', { from: pod, to: undefined }],
+    ] as const
+  ).flatMap(([value, direction, connection]) => {
+    const isolating = others.filter((policy) => isolates(policy, direction, pod));
+    const wasOpen = isOpen(policies, connection);
+    const willBeOpen = networkPolicy[value] || (isolating.length > 0 && isOpen(isolating, connection));
+    return wasOpen === willBeOpen ? [] : `networkPolicy.${value}=${wasOpen}`;
+  });
+  if (values.length > 0) {
+    return `The NetworkPolicy of this chart would change which connections are allowed. Set ${values.join(' and ')}. You can change that after the switch.`;
+  }
+
+  const sidecar = spec?.containers.find((each) => each.name !== ETCD_CONTAINER && each.ports?.length);
+  return sidecar !== undefined && !policies.some((policy) => isolates(policy, 'Ingress', pod))
+    ? `The NetworkPolicy of this chart would close the ports of the container ${sidecar.name}. Set networkPolicy.enabled=false. You can enable the policy after the switch, with those ports in networkPolicy.extraIngress.`
     : undefined;
 }
 
@@ -143,13 +215,11 @@ export function checkOldVersions(config: ChartConfig, pods: readonly ObservedPod
 /** `verdict` is the response of an old member to the root password in the new values, or to any password if they have none. */
 export function checkOldAuthentication(
   { security }: ChartConfig,
-  set: LiveObject<StatefulSet>,
   verdict: PasswordVerdict | 'disabled',
 ): string | undefined {
-  const hasVariable = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].some(etcdOf(set).hasVariable);
-  const hasPassword = hasVariable || verdict !== 'disabled';
+  const hasPassword = verdict !== 'disabled';
   if (hasPassword !== (security === 'password')) {
-    return `Authentication must not change during the switch. Set auth.rbac.create=${hasPassword}.`;
+    return `Authentication must not change during the switch, and etcd reports that it is ${hasPassword ? 'enabled' : 'disabled'}. Set auth.rbac.create=${hasPassword}.`;
   }
   return verdict === 'right' || verdict === 'disabled'
     ? undefined

@@ -16,6 +16,9 @@ import { PLAIN } from '../resources/tls-mode.ts';
 export const CHART_CONFIG_VARIABLE = 'QUORATE_CHART';
 export const POD_NAME_VARIABLE = 'QUORATE_POD_NAME';
 
+/** The `claimDigest` of a release that keeps the immutable fields of a StatefulSet of the Bitnami chart. */
+export const INHERITED_FIELDS = 'inherited';
+
 const text = v.string();
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));
 
@@ -42,7 +45,6 @@ const configSchema = v.object({
   volumeSize: text,
   /** Whether `rootPasswordSecret` belongs to the user. */
   isPasswordProvided: v.boolean(),
-  tlsSecret: text,
   /** The key that signs JWTs. `isProvided` says whether its Secret belongs to the user. */
   signingKey: v.exactOptional(v.object({ name: text, key: text, signMethod: text, isProvided: v.boolean() })),
   /** Set if the values select simple tokens, or set the etcd flag `auth-token`. */
@@ -51,6 +53,12 @@ const configSchema = v.object({
   commonMetadata: v.exactOptional(commonMetadataSchema),
   skipsHealthChecks: v.boolean(),
   backup: v.nullable(backupSchema),
+  /** What the release's NetworkPolicy allows. Set only in the hook, and only if there is such a policy. */
+  networkPolicy: v.exactOptional(v.object({ allowExternal: v.boolean(), allowExternalEgress: v.boolean() })),
+  /** The immutable fields of the StatefulSet. Set only in the hook. */
+  immutableFields: v.exactOptional(
+    v.looseObject({ selector: v.looseObject({ matchLabels: v.record(text, text) }) }),
+  ),
 });
 
 export type ChartConfig = v.InferOutput<typeof configSchema>;

@@ -4,11 +4,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { failureText, type Outcome, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import { dataIn } from '../adapters/kube/kube-object.ts';
 import type { KubeObject, LiveObject, Secret } from '../adapters/kube/kubernetes-models.ts';
-import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
+import type {
+  ObjectDryRunner,
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+} from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { pairOf } from '../cluster/tls-secrets.ts';
 import { type JobEnvironment, openJobApi } from '../jobs/job-runtime/status-writer.ts';
-import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import { pause } from '../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
@@ -27,7 +32,10 @@ export const FIELD_MANAGER = 'quorate-chart';
 export type ChartContext = {
   readonly config: ChartConfig;
   readonly environment: JobEnvironment;
-  readonly api: Pick<ObjectWriter, 'apply' | 'remove'> & Pick<ObjectReader, 'list'> & RecordClient;
+  readonly api: Pick<ObjectWriter, 'apply' | 'remove'> &
+    ObjectDryRunner &
+    Pick<ObjectReader, 'list'> &
+    RecordClient;
   /** The client for the agents and the peer ports. */
   readonly http: HttpClient;
   /** Loads the agents' certificate, which `http` then presents. Its Secret may be created after the Job has started. */
@@ -110,16 +118,6 @@ export async function repeatUntilDone(logger: Logger, step: JobStep, signal: Abo
     }
     signal.throwIfAborted();
   }
-}
-
-/** Deletes the StatefulSet of the release, and leaves its Pods running. */
-export async function orphanPods(
-  { api, config: { name, namespace } }: ChartContext,
-  uid: string | undefined,
-  signal: AbortSignal,
-): Promise<void> {
-  const outcome = await api.remove(STATEFUL_SET, { namespace, name }, { uid, propagation: 'Orphan' }, signal);
-  mustSucceed(`delete StatefulSet ${name}`, outcome);
 }
 
 /** With `create`, a Secret that exists is left as it is. */

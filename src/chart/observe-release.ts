@@ -1,7 +1,7 @@
 /** Observes a release in the operator's terms, so that the operator's rules about health and quorum apply to it. */
 
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { ConfigMap, LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
+import type { ConfigMap, LiveObject, Pod, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { parseAgentStatus } from '../model/agent-status.ts';
 import type { ConfigMapData } from '../model/formation-config-map.ts';
@@ -38,6 +38,7 @@ export type ReleaseFacts = ObservedCluster & {
 
 export type ObservedRelease = ReleaseFacts & {
   readonly liveSet: LiveObject<StatefulSet> | undefined;
+  readonly livePods: readonly LiveObject<Pod>[];
   readonly liveRecord: LiveObject<ConfigMap> | undefined;
   /** The entries of the formation ConfigMap. */
   readonly data: ConfigMapData;
@@ -89,6 +90,7 @@ export async function observeRelease(
     recorded: readRecordedState(data),
     restores: readRestores(data),
     liveSet,
+    livePods: pods.filter((pod) => pod !== undefined),
     liveRecord,
     data,
   };

@@ -6,10 +6,11 @@ import { POD } from '../adapters/kube/resource-type.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import { valueAt } from '../api/validation/value-at-field-path.ts';
 import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
+import { readCatalog } from '../backup-catalog/list-stored-backups.ts';
 import { clusterStateForRestore } from '../cluster/cluster-state-for-restore.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
 import { isPermanent, problemOf } from '../jobs/job-runtime/job-errors.ts';
-import { prepareCopy, serveCopy } from '../jobs/restore/prepare-data-to-serve.ts';
+import { openRestoreStore, prepareCopy, serveCopy } from '../jobs/restore/prepare-data-to-serve.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
 import type { ConfigMapData } from '../model/formation-config-map.ts';
 import { acceptOrRejectRequest } from '../model/restore/accept-or-reject-request.ts';
@@ -36,7 +37,7 @@ import { urlHostOf } from '../runtime/ip-address.ts';
 import { type ChartConfig, ChartError, chartNamesOf, tlsModeOf } from './config.ts';
 import type { ChartContext, JobStepResult } from './job-context.ts';
 import { AgentReports, type ObservedRelease, writeRecordData } from './observe-release.ts';
-import { NO_RESTORES, type RestoreValues, requestOf } from './restore-requests.ts';
+import { findEarlierRun, NO_RESTORES, type RestoreValues, requestOf } from './restore-requests.ts';
 import { storeFieldsOf } from './take-backup.ts';
 
 /** The parts of a restore that use the backup store and etcd. */
@@ -234,28 +235,42 @@ export class RestoreDataServer {
     // The survivor's Pod has just been replaced, so DNS caches may still have its old address.
     const address = observed.pods.find(({ name }) => name === active.survivor?.name)?.podIP;
     const clusterUid = entriesForBackup(observed.record)?.record.clusterUid;
-    this.#serve(jobConfigOf(config, restore, active, { maxLearners, address, clusterUid }), signal).catch(
-      async (error: unknown) => {
-        this.#attempts += 1;
-        if (isPermanent(error) || this.#attempts >= ATTEMPTS_MAX) {
-          this.#facts = { kind: 'failed', failure: problemOf(error) };
-          return;
-        }
-        logger.warn({ why: errorText(error) }, 'failed to prepare the data; retrying');
-        await pause(RETRY_MS, signal);
-        this.#facts = { kind: 'absent' };
-      },
-    );
+    const job = jobConfigOf(config, restore, active, { maxLearners, address, clusterUid });
+    const refuseRepetition = async ({ history }: RecordedSelection): Promise<void> => {
+      const folder = folderOf(config);
+      await using opened = await openRestoreStore(job);
+      const { histories } = await readCatalog(opened.store, folder, signal);
+      const earlier = findEarlierRun(restore, active.kind, { histories, folder }, history);
+      if (earlier !== undefined) {
+        throw new ChartError(earlier, 'CHART_RESTORE_FAILED');
+      }
+    };
+
+    this.#serve(job, refuseRepetition, signal).catch(async (error: unknown) => {
+      this.#attempts += 1;
+      if (isPermanent(error) || this.#attempts >= ATTEMPTS_MAX) {
+        this.#facts = { kind: 'failed', failure: problemOf(error) };
+        return;
+      }
+      logger.warn({ why: errorText(error) }, 'failed to prepare the data; retrying');
+      await pause(RETRY_MS, signal);
+      this.#facts = { kind: 'absent' };
+    });
   }
 
   [Symbol.dispose](): void {
     this.#stop.abort();
   }
 
-  async #serve(job: RestoreJobConfig, signal: AbortSignal): Promise<void> {
+  async #serve(
+    job: RestoreJobConfig,
+    check: (selection: RecordedSelection) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const identity = job.isSecure ? await this.#context.loadIdentity(signal) : undefined;
     // Each attempt produces a different cluster ID, so the ID shows which copy the seed downloaded.
     const onSelected = async (selection: RecordedSelection): Promise<void> => {
+      await check(selection);
       this.#facts = { ...DOWNLOADING, selection };
     };
     const prepared = await prepareCopy(job, randomUUID(), identity, onSelected, signal);

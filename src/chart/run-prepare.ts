@@ -1,17 +1,28 @@
 /**
- * The hook that runs before each install, upgrade and rollback. If it fails, Helm does not change the release. The
+ * The hook that runs before each install, upgrade and rollback. If it fails, Helm does not change the release. A
+ * rollback that etcd cannot follow is held instead. The
  * values are not current yet, so the hook creates the Secrets that are missing, and leaves updates to the setup Job.
  */
 
 import { createPeerHttp } from '../adapters/etcd/peer-http.ts';
 import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { Job, LiveObject, StatefulSet, StatefulSetSpec } from '../adapters/kube/kubernetes-models.ts';
+import type { Job, LiveObject, StatefulSetSpec } from '../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../adapters/kube/list-all-pages.ts';
 import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
 import { applyStateChange } from '../model/restore/config-map-state.ts';
-import { JOB, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { readRollbackHold } from '../resources/chart-annotation.ts';
+import { JOB } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { Logger } from '../runtime/logger.ts';
+import {
+  beginReplacement,
+  changeSet,
+  continueReplacement,
+  needsReplacement,
+  PAUSED,
+  releaseFields,
+  SWITCHING,
+} from './change-stateful-set.ts';
 import {
   type ChangeObjection,
   checkChange,
@@ -22,28 +33,25 @@ import {
 } from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
 import { ChartError } from './config.ts';
+import { acceptDuringHold, holdRollback, returnPods } from './hold-rollback.ts';
 import {
   type ChartContext,
-  FIELD_MANAGER,
   type JobStep,
+  type JobStepResult,
   openChartContext,
-  orphanPods,
   repeatUntilDone,
 } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
-import { cancelUnstarted, withdrawRestores } from './restore-requests.ts';
-import { INHERITED_FIELDS, switchFromBitnami } from './switch-from-bitnami.ts';
+import { cancelUnstarted, withDeadline, withdrawRestores } from './restore-requests.ts';
+import { switchFromBitnami } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
 import { findSigningKeyProblem, writeSecrets } from './write-secrets.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
 const WAIT_MS_MAX = 2 * 60_000;
-/** Enough for a member that is restarting. A refused rollback would leave the release in the state pending-rollback. */
+/** Enough for a member that is restarting. */
 const ROLLBACK_WAIT_MS_MAX = 45_000;
-
-/** The update strategy with which Kubernetes replaces no Pod. */
-const PAUSED = 'OnDelete';
 
 /** Comes from a ConfigMap that exists only during a rollback, and names the setup Job of the target revision. */
 const ROLLBACK_VARIABLE = 'QUORATE_ROLLBACK_TO';
@@ -62,15 +70,13 @@ export function createPrepareStep(context: ChartContext): JobStep {
   const { logger } = context;
   const agents = new AgentReports(context);
   let sinceMs = context.nowMs();
-  let hasDeletedSet = false;
+  /** Why etcd cannot follow this rollback. */
+  let refusal: string | undefined;
 
-  return async (signal) => {
-    const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
+  const check = async (observed: ObservedRelease, signal: AbortSignal): Promise<JobStepResult> => {
     const { liveSet, nowMs } = observed;
-    if (hasDeletedSet) {
-      return liveSet === undefined
-        ? { kind: 'done' }
-        : { kind: 'again', why: 'Waiting for the StatefulSet to release its Pods.' };
+    if (await returnPods(context, observed, false, signal)) {
+      return { kind: 'again' };
     }
     if (wasDeletedOnRequest(observed)) {
       logger.info(
@@ -84,7 +90,7 @@ export function createPrepareStep(context: ChartContext): JobStep {
     const first = changeToMakeFirst(context, observed, objection);
     if (first !== undefined && liveSet !== undefined) {
       logger.info(first.message);
-      await changeSpec(context, liveSet, first.fields, signal);
+      await changeSet(context, liveSet, first.fields, signal);
       sinceMs = nowMs;
       return { kind: 'again' };
     }
@@ -92,10 +98,30 @@ export function createPrepareStep(context: ChartContext): JobStep {
     if (why !== undefined) {
       return { kind: 'again', why };
     }
+    return { kind: (await accept(context, observed, signal)) ? 'done' : 'again' };
+  };
 
-    const isAccepted = await accept(context, observed, signal);
-    hasDeletedSet = isAccepted && (await deleteSetWithOtherClaims(context, observed, signal));
-    return { kind: isAccepted && !hasDeletedSet ? 'done' : 'again' };
+  return async (signal) => {
+    const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
+    const replacing = await continueReplacement(context, observed, signal);
+    if (replacing !== undefined) {
+      return replacing;
+    }
+    if (refusal !== undefined) {
+      const isReady =
+        (await makeWay(context, observed, signal)) &&
+        !(await holdRollback(context, observed, refusal, signal));
+      return { kind: isReady ? 'done' : 'again' };
+    }
+
+    return check(observed, signal).catch((error: unknown) => {
+      if (!(error instanceof ChartError && isRollback(context, observed) && observed.annotation)) {
+        throw error;
+      }
+      refusal = error.message;
+      logger.warn(`etcd cannot follow this rollback, and keeps running as it is. ${refusal}`);
+      return { kind: 'again' };
+    });
   };
 }
 
@@ -134,26 +160,33 @@ async function accept(
   if (missing !== undefined) {
     logger.info(`The setup Job will wait for a Secret. ${missing}`);
   }
-  return (
-    (await releaseFields(context, observed.liveSet, signal)) &&
-    (await recordServedState(context, observed, signal)) &&
-    (await retireEarlierRevisions(context, observed, isRollback(context, observed), signal))
-  );
+  return (await makeWay(context, observed, signal)) && !(await acceptDuringHold(context, observed, signal));
 }
 
-/**
- * The PVC template is immutable, so a rollback across a change of it must re-create the StatefulSet. So must the first
- * upgrade after a switch. The Pods keep running. Returns whether the StatefulSet was deleted.
- */
-async function deleteSetWithOtherClaims(
+/** Removes what would keep Helm from applying the revision. Returns false if the release must be observed again. */
+async function makeWay(
   context: ChartContext,
-  { annotation, statefulSet }: ObservedRelease,
+  observed: ObservedRelease,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (annotation === undefined || annotation.claimDigest === context.config.claimDigest) {
+  const { liveSet, annotation } = observed;
+  const isReady =
+    (await releaseFields(context, liveSet, signal)) &&
+    (await recordServedState(context, observed, signal)) &&
+    (await retireEarlierRevisions(context, observed, isRollback(context, observed), signal));
+  if (!isReady || liveSet === undefined) {
+    return isReady;
+  }
+
+  if (needsReplacement(context, observed)) {
+    await beginReplacement(context, observed, liveSet, signal);
     return false;
   }
-  await orphanPods(context, statefulSet?.uid, signal);
+  const { type, rollingUpdate } = liveSet.spec?.updateStrategy ?? {};
+  if (annotation === undefined && type === SWITCHING.type && rollingUpdate?.partition !== 0) {
+    await changeSet(context, liveSet, { updateStrategy: SWITCHING }, signal);
+    return false;
+  }
   return true;
 }
 
@@ -189,9 +222,10 @@ async function findObjection(
     return switchFromBitnami(context, observed, liveSet, signal);
   }
   const isReverting = isRollback(context, observed);
-  const mayChangeClaims = isReverting || annotation?.claimDigest === INHERITED_FIELDS;
-  const claimDigest = (mayChangeClaims ? annotation?.claimDigest : undefined) ?? config.claimDigest;
-  const objection = checkChange({ ...config, claimDigest }, observed);
+  // A held revision is not the one that runs, so returning to it needs every check.
+  const live =
+    annotation && readRollbackHold(liveSet)?.isInEffect ? { ...annotation, setupJob: '' } : annotation;
+  const objection = checkChange(config, { ...observed, annotation: live }, isReverting);
   const isAppliedAgain = isReverting || annotation?.setupJob === config.setupJob;
   const restarts = !isUnformed(observed) && annotation?.templateDigest !== config.templateDigest;
   if (objection?.kind === 'refuse' || isAppliedAgain || config.skipsHealthChecks) {
@@ -213,7 +247,7 @@ function changeToMakeFirst(
   if (objection?.kind !== 'refuse' && isRolloutToPause(context, observed)) {
     return {
       message: 'Pausing the rollout that this rollback reverts.',
-      fields: { updateStrategy: { type: PAUSED } },
+      fields: { updateStrategy: PAUSED },
     };
   }
   return objection?.kind === 'scale'
@@ -227,43 +261,10 @@ function isRolloutToPause(context: ChartContext, observed: ObservedRelease): boo
   return (
     isRollback(context, observed) &&
     annotation?.templateDigest !== context.config.templateDigest &&
-    liveSet?.spec?.updateStrategy?.type !== PAUSED &&
+    liveSet?.spec?.updateStrategy?.type !== PAUSED.type &&
+    readRollbackHold(liveSet) === undefined &&
     pods.some(({ revision, deleting }) => revision !== statefulSet?.updateRevision && !deleting)
   );
-}
-
-/** Changes fields that Helm then sets again. After a conflict, the next observation decides again. */
-async function changeSpec(
-  context: ChartContext,
-  set: LiveObject<StatefulSet>,
-  fields: object,
-  signal: AbortSignal,
-): Promise<void> {
-  const changed = await updateSet(context, { ...set, spec: set.spec && { ...set.spec, ...fields } }, signal);
-  await releaseFields(context, changed, signal);
-}
-
-/** Gives up the ownership of fields, which would make Helm's server-side apply fail. Returns false on a conflict. */
-async function releaseFields(
-  context: ChartContext,
-  set: LiveObject<StatefulSet> | undefined,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const all = set?.metadata.managedFields ?? [];
-  const managedFields = all.filter(({ manager }) => manager !== FIELD_MANAGER);
-  if (set === undefined || managedFields.length === all.length) {
-    return true;
-  }
-  const metadata: LiveObject['metadata'] = { ...set.metadata, managedFields };
-  return (await updateSet(context, { ...set, metadata }, signal)) !== undefined;
-}
-
-async function updateSet(
-  { api }: ChartContext,
-  set: LiveObject<StatefulSet>,
-  signal: AbortSignal,
-): Promise<LiveObject<StatefulSet> | undefined> {
-  return valueOrRetry(`StatefulSet ${set.metadata.name}`, await api.update(STATEFUL_SET, set, signal));
 }
 
 const JOBS_PER_PAGE = 100;
@@ -289,7 +290,7 @@ async function retireEarlierRevisions(
     restores = cancelUnstarted(restores, config.restore, 'A rollback does not start a restore.', nowMs);
   }
   // Otherwise any later sync could replace the data, however old the request is.
-  const hasGivenUp = jobs.some((job) => job.metadata.name === annotation?.setupJob && isFinished(job));
+  const hasGivenUp = !jobs.some((job) => job.metadata.name === annotation?.setupJob && !isFinished(job));
   if (hasGivenUp && observed.record.kind === 'present') {
     restores = cancelUnstarted(restores, live, 'Its Job ended before it could start.', nowMs);
   }
@@ -297,6 +298,11 @@ async function retireEarlierRevisions(
     const { name, message } = restores.history.at(-1) ?? {};
     logger.info(`Cancelling the restore ${name}. ${message}`);
     await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
+    return false;
+  }
+  const timed = withDeadline(config.restore, observed);
+  if (timed !== undefined) {
+    await writeRecordData(context, observed, timed, signal);
     return false;
   }
 

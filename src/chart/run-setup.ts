@@ -5,6 +5,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { AuthApi } from '../adapters/etcd/auth-api.ts';
 import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import { createSourceClients } from '../adapters/etcd/etcd3-source-clients.ts';
@@ -18,7 +19,7 @@ import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealth
 import { isMember, leaderIdOf } from '../cluster/members/member-health.ts';
 import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
-import { portsOf, readChartAnnotation } from '../resources/chart-annotation.ts';
+import { portsOf, readChartAnnotation, readRollbackHold } from '../resources/chart-annotation.ts';
 import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import {
   AUTH_SYNCED_ANNOTATION,
@@ -31,8 +32,10 @@ import { isPlain } from '../resources/tls-mode.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import type { Logger } from '../runtime/logger.ts';
+import { changeSet, SWITCHING } from './change-stateful-set.ts';
 import { checkCompatibility } from './check-change.ts';
-import { ChartError, chartNamesOf } from './config.ts';
+import { ChartError, chartNamesOf, INHERITED_FIELDS } from './config.ts';
+import { endHold, returnPods } from './hold-rollback.ts';
 import {
   type ChartContext,
   type JobStep,
@@ -46,6 +49,7 @@ import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } f
 import { planFirstRecord } from './plan-first-record.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { RestoreDataServer, RestoreDriver, type RestoreEffects } from './restore-driver.ts';
+import { withDeadline } from './restore-requests.ts';
 import { takeChartBackup } from './take-backup.ts';
 import { readDesiredPassword, writeSecrets } from './write-secrets.ts';
 
@@ -106,6 +110,10 @@ export function createSetupStep(unguarded: ChartContext, effects: SetupEffects):
       return { kind: 'done' };
     }
     waitsUntilMs = 0;
+    const hold = readRollbackHold(observed.liveSet);
+    if (hold?.isInEffect) {
+      return keepHeld(deps, observed, hold.message, signal);
+    }
     // A problem with a Secret must not block a restore.
     missing &&= await writeSecrets(deps, observed, 'update', signal).catch(errorText);
     return advance(deps, observed, missing, signal);
@@ -143,6 +151,43 @@ function writingOnlyWhileCurrent(context: ChartContext): ChartContext['api'] {
   };
 }
 
+/** Leaves the Secrets as they are, because the members do not get the values of this revision. */
+async function keepHeld(
+  deps: SetupDeps,
+  observed: ObservedRelease,
+  why: string,
+  signal: AbortSignal,
+): Promise<JobStepResult> {
+  if (await returnPods(deps, observed, true, signal)) {
+    return { kind: 'again' };
+  }
+  if (observed.restores.active !== undefined) {
+    return deps.restores.advance(observed, observed.data, signal);
+  }
+  deps.logger.warn(`etcd has not followed the rollback, and keeps running as it is. ${why}`);
+  return { kind: 'done' };
+}
+
+/** Lets the rollout of this revision proceed. Returns whether the StatefulSet was changed. */
+async function startRollout(
+  deps: SetupDeps,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { liveSet } = observed;
+  if (await endHold(deps, observed, signal)) {
+    return true;
+  }
+  // Helm removes the partition that an earlier version of the chart has rendered.
+  const { type, rollingUpdate } = liveSet?.spec?.updateStrategy ?? {};
+  const isUnpinned =
+    deps.config.claimDigest === INHERITED_FIELDS && type === SWITCHING.type && !rollingUpdate;
+  if (liveSet !== undefined && isUnpinned) {
+    await changeSet(deps, liveSet, { updateStrategy: SWITCHING }, signal);
+  }
+  return isUnpinned;
+}
+
 /** `missing` says why the Secrets are incomplete. */
 async function advance(
   deps: SetupDeps,
@@ -155,16 +200,16 @@ async function advance(
   if (incompatible !== undefined && observed.restores.active === undefined) {
     throw new ChartError(incompatible);
   }
+  if (incompatible === undefined && (await startRollout(deps, observed, signal))) {
+    return { kind: 'again' };
+  }
   const replacing = incompatible ?? (await replaceStuckPods(deps, observed, signal));
   if (observed.record.kind === 'absent') {
     // The cluster must not start on the version or the security of earlier values.
     return createRecord(deps, observed, missing ?? replacing, signal);
   }
 
-  const state = incompatible === undefined ? servedStateOf(observed, config.security) : undefined;
-  const entries = { [JOB_KEY]: config.setupJob, ...(state && recordedStateEntry(state)) };
-  if (Object.entries(entries).some(([key, value]) => observed.data[key] !== value)) {
-    await writeRecordData(deps, observed, { ...observed.data, ...entries }, signal);
+  if (await updateRecord(deps, observed, incompatible === undefined, signal)) {
     return { kind: 'again' };
   }
 
@@ -196,6 +241,27 @@ async function advance(
     whyNotHealthy(observed) ??
       (isPlain ? undefined : await awaitAuthentication(deps, deps.agents, observed, signal)),
   );
+}
+
+/** Records this Job, what serves, and the age of a requested restore. Returns whether anything was outdated. */
+async function updateRecord(
+  deps: SetupDeps,
+  observed: ObservedRelease,
+  isCompatible: boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { config } = deps;
+  const state = isCompatible ? servedStateOf(observed, config.security) : undefined;
+  const data = {
+    ...(withDeadline(config.restore, observed) ?? observed.data),
+    [JOB_KEY]: config.setupJob,
+    ...(state && recordedStateEntry(state)),
+  };
+  const isOutdated = !isDeepStrictEqual(data, observed.data);
+  if (isOutdated) {
+    await writeRecordData(deps, observed, data, signal);
+  }
+  return isOutdated;
 }
 
 function finishUnless({ config, logger }: ChartContext, why: string | undefined): JobStepResult {

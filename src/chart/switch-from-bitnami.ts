@@ -1,7 +1,7 @@
 /**
  * Hands the running Pods of a Bitnami release over to this chart, whose StatefulSet then replaces them in turn. If the
  * templates could copy the immutable fields of the old StatefulSet, Helm updates that StatefulSet, and a rollback can
- * revert the update. Otherwise, the old StatefulSet is deleted without its Pods, and the new one adopts them.
+ * revert the update. Otherwise, the hook first replaces the StatefulSet, and the new one adopts the Pods.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -10,7 +10,9 @@ import { isAuthDisabled } from '../adapters/etcd/classify-error.ts';
 import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import { createEtcd3Clients } from '../adapters/etcd/etcd3-clients.ts';
 import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
-import type { LiveObject, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
+import { failureText } from '../adapters/kube/api-call-outcome.ts';
+import type { LiveObject, NetworkPolicy, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
+import { listAllPages } from '../adapters/kube/list-all-pages.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
@@ -19,24 +21,27 @@ import { formatEtcdVersion, parseEtcdVersion } from '../model/etcd-version.ts';
 import type { EtcdId } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
+import { NETWORK_POLICY } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { type ChangeObjection, checkChange } from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
-import { checkOldAuthentication, checkOldStatefulSet, checkOldVersions } from './check-old-release.ts';
+import {
+  checkOldAuthentication,
+  checkOldReachability,
+  checkOldStatefulSet,
+  checkOldVersions,
+} from './check-old-release.ts';
 import type { ChartConfig } from './config.ts';
 import { ChartError, memberHostIn } from './config.ts';
 import type { ChartContext } from './job-context.ts';
-import { mustSucceed, orphanPods } from './job-context.ts';
+import { mustSucceed } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
 import { oldestVersionRun, recordedStateEntry } from './recorded-state.ts';
 import { findSigningKeyProblem, readDesiredPassword, writeSecrets } from './write-secrets.ts';
-
-/** The `claimDigest` of a revision that has the immutable fields of the old StatefulSet. The next upgrade replaces them. */
-export const INHERITED_FIELDS = 'inherited';
 
 type OldCluster = {
   readonly clusterId: EtcdId;
@@ -44,7 +49,7 @@ type OldCluster = {
   readonly pods: readonly ObservedPod[];
 };
 
-/** Changes nothing until all checks have passed. Returns undefined if Helm can now update the old StatefulSet. */
+/** Changes nothing until all checks have passed. Returns undefined if the switch can proceed. */
 export async function switchFromBitnami(
   context: ChartContext,
   observed: ObservedRelease,
@@ -52,7 +57,10 @@ export async function switchFromBitnami(
   signal: AbortSignal,
 ): Promise<ChangeObjection | undefined> {
   const { config } = context;
-  const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
+  const unfit =
+    checkOldStatefulSet(config, liveSet) ??
+    checkOldReachability(config, liveSet, await listPolicies(context, signal)) ??
+    (await findSigningKeyProblem(context, signal));
   if (unfit !== undefined) {
     return { kind: 'refuse', message: unfit };
   }
@@ -68,7 +76,7 @@ export async function switchFromBitnami(
   const objection =
     refusalOf(checkOldVersions(config, old.pods)) ??
     checkChange(config, surveyed) ??
-    (await checkPassword(context, liveSet, old, signal)) ??
+    (await checkPassword(context, old, signal)) ??
     (await checkEtcdImage(context, peers, signal));
   if (objection !== undefined) {
     return objection;
@@ -77,12 +85,25 @@ export async function switchFromBitnami(
   await writeSecrets(context, observed, 'create', signal);
   await recordOldCluster(context, surveyed, old.clusterId, signal);
   await labelOldPods(context, old.pods, signal);
-  if (config.claimDigest === INHERITED_FIELDS) {
-    return undefined;
+  return undefined;
+}
+
+const POLICIES_PER_PAGE = 200;
+
+/** The hook may read NetworkPolicies only if the release has its own. */
+async function listPolicies(
+  { api, config }: ChartContext,
+  signal: AbortSignal,
+): Promise<readonly NetworkPolicy[]> {
+  if (config.networkPolicy === undefined) {
+    return [];
   }
-  // The StatefulSet is deleted last, so that an interrupted run is recognized and repeated.
-  await orphanPods(context, liveSet.metadata.uid, signal);
-  return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
+  const query = { namespace: config.namespace, limit: POLICIES_PER_PAGE, isMatch: () => true };
+  const listed = await listAllPages(api, NETWORK_POLICY, query, signal);
+  if (listed.kind !== 'done') {
+    throw new Error(`failed to list the NetworkPolicies: ${failureText(listed)}`);
+  }
+  return listed.value;
 }
 
 function refusalOf(message: string | undefined): ChangeObjection | undefined {
@@ -92,7 +113,6 @@ function refusalOf(message: string | undefined): ChangeObjection | undefined {
 /** A new member needs the password to join the old members. The Secret of the old chart does not always have it. */
 async function checkPassword(
   context: ChartContext,
-  set: LiveObject<StatefulSet>,
   { pods }: OldCluster,
   signal: AbortSignal,
 ): Promise<ChangeObjection | undefined> {
@@ -107,9 +127,7 @@ async function checkPassword(
     const message = `${pods[0]?.name} does not respond on port ${client} (${answer.why}). Check the value containerPorts.client.`;
     return { kind: 'wait', message };
   }
-  return refusalOf(
-    checkOldAuthentication(config, set, answer.kind === 'unknown' ? 'disabled' : answer.value),
-  );
+  return refusalOf(checkOldAuthentication(config, answer.kind === 'unknown' ? 'disabled' : answer.value));
 }
 
 /** Queries the peer port of every old member, which needs no password. */
@@ -141,7 +159,7 @@ export async function surveyOldCluster(
 
   const [first] = answers;
   if (first === undefined || answers.length !== config.size || pods.length !== config.size) {
-    const message = `The switch needs all ${config.size} members to be ready and to respond on port ${peer}, but only ${answers.length} do. Check the Pods, and the value containerPorts.peer.`;
+    const message = `The switch needs all ${config.size} members to be ready and to respond on port ${peer}, but only ${answers.length} do. Check the Pods, the value containerPorts.peer, and that your NetworkPolicies admit Pods with the label ${config.name}-client=true.`;
     return { kind: 'wait', message };
   }
 

@@ -21,6 +21,7 @@ import type { ChartConfig } from './config.ts';
 import { chartNamesOf, tlsModeOf } from './config.ts';
 import type { ChartContext } from './job-context.ts';
 import { openChartContext, readObject } from './job-context.ts';
+import { usedNamesOf } from './restore-requests.ts';
 
 type StoreFields = Pick<BackupJobConfig, 'store' | 'secrets' | 'isEncrypted'>;
 
@@ -110,7 +111,15 @@ export async function takeChartBackup(
     ...storeFieldsOf(backup),
     compression,
     backup: { name, namespace, uid, generation: 1 },
-    cluster: { name, uid, generation, id, version, ...lineageOf(restores, id) },
+    cluster: {
+      name,
+      uid,
+      generation,
+      id,
+      version,
+      ...lineageOf(restores, id),
+      usedRestores: usedNamesOf(restores),
+    },
     members: chartMembersOf(config),
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
     ...(kind === 'safety' ? { precedes: 'Restore' } : {}),

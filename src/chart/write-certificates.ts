@@ -14,11 +14,11 @@ import { type DesiredLeaf, desiredLeavesOf } from '../cluster/desired-leaves.ts'
 import { leafSecret, pairOf } from '../cluster/tls-secrets.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
-import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import { isPlain } from '../resources/tls-mode.ts';
 import { TLS_FILES } from '../runtime/tls-material.ts';
 import { type ChartConfig, ChartError, chartNamesOf, keptMetadataOf, memberHostIn } from './config.ts';
 import { type ChartContext, readObject, readOwnSecret, storeSecret, type WriteMode } from './job-context.ts';
+import type { ObservedRelease } from './observe-release.ts';
 
 /** The chart has no controller that could rotate its CA or renew certificates. */
 const LIFE_MS = 10 * 365 * 86_400_000;
@@ -48,7 +48,7 @@ export function chartLeavesOf({
  */
 export async function writeCertificates(
   context: ChartContext,
-  { pods }: Pick<ObservedCluster, 'pods'>,
+  { pods, liveSet }: Pick<ObservedRelease, 'pods' | 'liveSet'>,
   mode: WriteMode,
   signal: AbortSignal,
 ): Promise<string | undefined> {
@@ -58,7 +58,9 @@ export async function writeCertificates(
   }
   const { ca: providedCa = '', why } = await checkProvidedCertificate(context, signal);
   const isInUse = pods.some(({ etcdRuns, deleting, tls }) => etcdRuns && !deleting && !isPlain(tls));
-  const ca = await ensureCa(context, isInUse, signal);
+  const policy = liveSet?.spec?.persistentVolumeClaimRetentionPolicy;
+  const losesDataWhenStopped = config.isEphemeral === true || policy?.whenScaled === 'Delete';
+  const ca = await ensureCa(context, { isInUse, losesDataWhenStopped }, signal);
   for (const { name, secret, request } of chartLeavesOf(config)) {
     const isClientSide = name === 'server' || name === 'client';
     if (isClientSide && why !== undefined) {
@@ -85,7 +87,11 @@ function isUsable({ certificate }: KeyPair, ca: KeyPair, request: DesiredLeaf['r
   );
 }
 
-async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSignal): Promise<KeyPair> {
+async function ensureCa(
+  context: ChartContext,
+  { isInUse, losesDataWhenStopped }: { readonly isInUse: boolean; readonly losesDataWhenStopped: boolean },
+  signal: AbortSignal,
+): Promise<KeyPair> {
   const { name, namespace } = context.config;
   const { caSecret } = chartNamesOf(name);
   const before = await readOwnSecret(context, caSecret, signal);
@@ -94,8 +100,11 @@ async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSi
     return stored;
   }
   if (isInUse) {
+    const remedy = losesDataWhenStopped
+      ? 'restore a backup into a new release, because stopping the members would delete their data'
+      : `stop all members with \`kubectl --namespace ${namespace} scale statefulset ${name} --replicas=0\`, and upgrade again`;
     throw new ChartError(
-      `The CA in the Secret ${caSecret} is missing, and the running members would not trust a new CA. Restore that Secret. Otherwise, stop all members with \`kubectl --namespace ${namespace} scale statefulset ${name} --replicas=0\`, and upgrade again.`,
+      `The CA in the Secret ${caSecret} is missing, and the running members would not trust a new CA. Restore that Secret. Otherwise, ${remedy}.`,
     );
   }
   const ca = await lazyIssuer.ca('etcd-ca', context.nowMs(), LIFE_MS);

@@ -24,7 +24,7 @@ import { isUnformed } from './check-change.ts';
 import type { ChartConfig } from './config.ts';
 import { ChartError, chartNamesOf, hasTls, keptMetadataOf } from './config.ts';
 import { type ChartContext, readObject, readOwnSecret, storeSecret, type WriteMode } from './job-context.ts';
-import type { ReleaseFacts } from './observe-release.ts';
+import type { ObservedRelease, ReleaseFacts } from './observe-release.ts';
 import { writeCertificates } from './write-certificates.ts';
 
 /** Set in the hook if the values contain the root password, because Helm creates that Secret after the hook. */
@@ -33,7 +33,7 @@ const PASSWORD_VARIABLE = 'QUORATE_ROOT_PASSWORD';
 /** Returns a sentence if a Secret of the user is missing or unusable. Everything else is written nevertheless. */
 export async function writeSecrets(
   context: ChartContext,
-  release: ReleaseFacts,
+  release: ObservedRelease,
   mode: WriteMode,
   signal: AbortSignal,
 ): Promise<string | undefined> {

@@ -163,3 +163,10 @@ export function parseAgentStatus(json: unknown): AgentStatus | { readonly invali
   const parsed = v.safeParse(agentStatusSchema, json);
   return parsed.success ? parsed.output : { invalid: v.summarize(parsed.issues) };
 }
+
+/** Returns whether etcd trusts other CAs than those that are mounted now. etcd reads its CAs only when it starts. */
+export function hasOutdatedCa(certificates: Readonly<AgentStatus['certificates']> = []): boolean {
+  return certificates.some(
+    ({ authorities, loadedAuthorities }) => (loadedAuthorities ?? authorities) !== authorities,
+  );
+}

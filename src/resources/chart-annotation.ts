@@ -45,6 +45,10 @@ export const chartAnnotationSchema = v.object({
   revision: v.optional(v.number(), 0),
   /** The key of this chart's values in its parent chart. Absent if there is no parent, and in earlier releases. */
   valuesKey: v.exactOptional(text),
+  /** The Secret that `tls.existingSecret` names. Absent in earlier releases. */
+  tlsSecret: v.optional(text, ''),
+  /** Set if `claimDigest` is `inherited`: the digest of the PVC template that the values describe. */
+  valuesClaimDigest: v.exactOptional(text),
   /** Absent if all ports have their defaults. */
   ports: v.exactOptional(portsSchema),
   /** Set if the members keep their data in emptyDir volumes, which are deleted with the Pods. */
@@ -61,13 +65,60 @@ export function portsOf(
   return release?.ports ?? { ...PORTS, service: PORTS.client };
 }
 
-/** Returns undefined if the StatefulSet does not belong to the etcd chart. */
-export function readChartAnnotation(
-  set: Pick<LiveObject, 'metadata'> | undefined,
-): ChartAnnotation | undefined {
-  const json = set?.metadata.annotations?.[CHART_ANNOTATION];
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), chartAnnotationSchema), json);
+export const HOLD_ANNOTATION = 'etcd.etcd.io/held-rollback';
+
+/** The hook adds this annotation if etcd cannot follow a rollback. A partition then keeps the Pods as they are. */
+const holdSchema = v.object({
+  format: v.literal(1),
+  /** The setup Jobs of the revisions that etcd does not follow. */
+  setupJobs: v.array(text),
+  /** The revision that the Pods belong to. */
+  served: chartAnnotationSchema,
+  /** The size that the members need. */
+  size: v.number(),
+  /** The generation of the StatefulSet before Helm has applied the rollback. */
+  generation: v.number(),
+  message: text,
+});
+
+export type RollbackHold = v.InferOutput<typeof holdSchema>;
+
+type Annotated = Pick<LiveObject, 'metadata'> | undefined;
+
+function parseAnnotation<T>(schema: v.GenericSchema<unknown, T>, set: Annotated, key: string): T | undefined {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), set?.metadata.annotations?.[key]);
   return parsed.success ? parsed.output : undefined;
+}
+
+/** `isInEffect` is false before Helm has applied the rollback, and after it has applied another revision. */
+export function readRollbackHold(
+  set: Annotated,
+): (RollbackHold & { readonly isInEffect: boolean }) | undefined {
+  const hold = parseAnnotation(holdSchema, set, HOLD_ANNOTATION);
+  const { setupJob = '' } = parseAnnotation(chartAnnotationSchema, set, CHART_ANNOTATION) ?? {};
+  return hold && { ...hold, isInEffect: hold.setupJobs.includes(setupJob) };
+}
+
+/**
+ * Returns undefined if the StatefulSet does not belong to the etcd chart. While a rollback is held, the fields that
+ * describe the Pods are those of the revision that still runs.
+ */
+export function readChartAnnotation(set: Annotated): ChartAnnotation | undefined {
+  const applied = parseAnnotation(chartAnnotationSchema, set, CHART_ANNOTATION);
+  const hold = readRollbackHold(set);
+  if (applied === undefined || !hold?.isInEffect) {
+    return applied;
+  }
+  const { valuesClaimDigest: _, ...served } = hold.served;
+  const { setupJob, revision, restore, claimDigest, valuesClaimDigest } = applied;
+  return {
+    ...served,
+    setupJob,
+    revision,
+    restore,
+    claimDigest,
+    ...(valuesClaimDigest && { valuesClaimDigest }),
+  };
 }
 
 /** On a failed Job whose Pod, and therefore whose log, was deleted: the error of its task. */

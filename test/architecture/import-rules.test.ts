@@ -47,7 +47,7 @@ describe('imports', () => {
 
   it('keep undici and the Kubernetes client library out of the agent, even if loaded on demand', () => {
     const reached = reachableFrom('src/agent/command.ts', ({ isType }) => !isType);
-    assert.ok(reached.includes('src/agent/password/open-object-api.ts'));
+    assert.ok(reached.includes('src/agent/chart/open-object-api.ts'));
     const libraries = reached
       .flatMap((path) => BY_PATH.get(path)?.imports ?? [])
       .filter((each) => isLibrary(each) && !each.isType)

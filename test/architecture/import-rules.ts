@@ -34,11 +34,11 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   '': ['agent', 'operator', 'jobs', 'chart', 'resources', 'runtime', 'runtime/cli'],
 
   'agent/decide': ['model'],
-  'agent/password': [...BASE, 'resources', 'cluster', ...adapters('etcd', 'kube')],
+  'agent/chart': [...BASE, 'resources', 'cluster', ...adapters('etcd', 'kube', 'pki')],
   agent: [
     ...BASE,
     'agent/decide',
-    'agent/password',
+    'agent/chart',
     'runtime/cli',
     ...adapters('dns', 'etcd', 'kube', 'pki', 'volume', 'transfer'),
   ],

@@ -81,6 +81,7 @@ describe('test/test-groups.ts', () => {
       'e2e-bitnami',
       'e2e-platform',
       'e2e-overlaps',
+      'e2e-chart-overlaps',
       'kubernetes-1.29',
       'e2e-site-loss',
       'rbac',

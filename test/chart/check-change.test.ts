@@ -29,6 +29,8 @@ const UNINSTALLED = release(THREE.withoutPods().withoutSet().withClaims(0, 1, 2)
 const NO_VOLUMES = { ...UNINSTALLED, claims: [] };
 const GROWING = ONE.set({ replicas: 5 }).starting(1, 2, 3, 4);
 const RESTART = { templateDigest: 'other' };
+const TLS = { security: 'tls-generated' } as const;
+const INHERITED = { claimDigest: 'inherited', valuesClaimDigest: 'claim' };
 const SKIP = { skipsHealthChecks: true };
 const RESTORE = { name: 'x', path: '', time: '', history: '', survivor: '' };
 const EARLIER = { restore: { ...RESTORE, time: '2026-01-01T00:00:00Z' } };
@@ -112,7 +114,34 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
   ['a name whose parameters were not recorded', EARLIER, release(THREE, 3, USED_BY_FORMAT_1)],
   ['enabling the password', { security: 'password' }, release(THREE)],
   ['disabling the password', {}, release(THREE, 3, WITH_PASSWORD)],
-  ['enabling TLS', { security: 'tls-generated' }, release(THREE), /^refuse.*cannot change the security/],
+  [
+    'enabling the password with more members',
+    { security: 'password' },
+    release(ONE, 1),
+    /^refuse.*replicaCount=1/,
+  ],
+  ['enabling TLS', TLS, release(THREE), /^refuse.*replicaCount=1/],
+  ['enabling TLS with one member', { ...TLS, size: 1 }, release(ONE, 1)],
+  ['enabling TLS and scaling down', { ...TLS, ...RESTART, size: 1 }, release(THREE), /^scale 2/],
+  [
+    'disabling TLS',
+    { size: 1 },
+    release(ONE, 1, { recorded: { ...CHART_CONFIG, ...TLS } }),
+    /^refuse.*tls.enabled=true/,
+  ],
+  [
+    'another source of certificates',
+    { security: 'tls-secret', size: 1 },
+    release(ONE, 1, { recorded: { ...CHART_CONFIG, ...TLS } }),
+    /^refuse.*cannot change the security/,
+  ],
+  ['the inherited PVC template', INHERITED, release(THREE, 3, { annotation: { ...LIVE, ...INHERITED } })],
+  [
+    'another volume size after a switch',
+    { ...INHERITED, valuesClaimDigest: 'other' },
+    release(THREE, 3, { annotation: { ...LIVE, ...INHERITED } }),
+    /^refuse.*--cascade=orphan/,
+  ],
   ['another volume size', { claimDigest: 'other' }, release(THREE), /^refuse.*--cascade=orphan/],
   ['other Service and metrics ports', { ports: { ...PORTS, service: 80, metrics: 9090 } }, release(THREE)],
   ['another client port', { ports: { ...PORTS, client: 4001 } }, release(THREE), /^refuse.*client=2379/],

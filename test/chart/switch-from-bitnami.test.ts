@@ -4,6 +4,7 @@ import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import { checkEtcdImage } from '../../src/chart/check-etcd-image.ts';
 import {
   checkOldAuthentication,
+  checkOldReachability,
   checkOldStatefulSet,
   checkOldVersions,
 } from '../../src/chart/check-old-release.ts';
@@ -82,6 +83,19 @@ for (const [title, change, set, expected] of [
     /data in .*wal,/,
   ],
   ['a separate WAL', {}, oldSet(['ETCD_WAL_DIR']), /would not find it/],
+  ['a quota that does not fit', { volumeSize: '2Gi' }, oldSet([]), /lower the quota .*bytes=\d+/],
+  [
+    'a lower quota in the values',
+    { volumeSize: '2Gi', options: { quotaBackendBytes: 2 ** 29 } },
+    oldSet([]),
+    /^$/,
+  ],
+  [
+    'a quota that the values drop',
+    {},
+    oldSet([], { env: [{ name: 'ETCD_QUOTA_BACKEND_BYTES', value: '3000000000' }] }),
+    /To keep it, set .*=3000000000/,
+  ],
   ['another size', { size: 5 }, oldSet([]), /replicaCount=3/],
 ] as const) {
   it(`the switch from Bitnami checks ${title}`, () => {
@@ -89,19 +103,37 @@ for (const [title, change, set, expected] of [
   });
 }
 
-for (const [title, security, variables, verdict, expected] of [
-  ['no password', 'none', [], 'disabled', /^$/],
-  ['the right password', 'password', ['ETCD_ROOT_PASSWORD_FILE'], 'right', /^$/],
-  ['a password that the old scripts never set', 'password', ['ETCD_ROOT_PASSWORD'], 'disabled', /^$/],
-  ['a password that a user has set', 'password', [], 'right', /^$/],
-  ['a password that etcd rejects', 'password', ['ETCD_ROOT_PASSWORD'], 'wrong', /etcd rejects/],
-  ['a password that the values drop', 'none', ['ETCD_ROOT_PASSWORD'], 'disabled', /create=true/],
-  ['authentication that only etcd knows of', 'none', [], 'wrong', /create=true/],
-  ['a password that the values add', 'password', [], 'disabled', /create=false/],
+for (const [title, security, verdict, expected] of [
+  ['no password', 'none', 'disabled', /^$/],
+  ['the right password', 'password', 'right', /^$/],
+  ['a password that etcd rejects', 'password', 'wrong', /etcd rejects/],
+  ['authentication that the values drop', 'none', 'wrong', /create=true/],
+  ['a password that the old scripts never set', 'password', 'disabled', /create=false/],
 ] as const) {
   it(`the switch from Bitnami checks ${title}`, () => {
-    const config = { ...CHART_CONFIG, security };
-    assert.match(checkOldAuthentication(config, oldSet(variables), verdict) ?? '', expected);
+    assert.match(checkOldAuthentication({ ...CHART_CONFIG, security }, verdict) ?? '', expected);
+  });
+}
+
+const policy = (name: string, spec: object) => ({
+  metadata: { name, namespace: 'shop' },
+  spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'], ...spec },
+});
+const DENY_ALL = policy('deny', {});
+const OPEN = { ingress: [{ ports: [{ port: 2379 }] }], egress: [{}] };
+
+for (const [title, policies, allows, expected] of [
+  ['no policy', [], true, /^$/],
+  ['restrictions that the old chart never applied', [], false, /allowExternal=true and .*Egress=true/],
+  ['a policy that denies everything', [DENY_ALL], true, /allowExternal=false and .*Egress=false/],
+  ['the same with values that open nothing', [DENY_ALL], false, /^$/],
+  ['the open policy of the old chart', [DENY_ALL, policy('demo', OPEN)], true, /^$/],
+  ['values that close that policy', [DENY_ALL, policy('demo', OPEN)], false, /allowExternal=true/],
+  ['an open policy of the user', [policy('own', OPEN)], false, /^$/],
+] as const) {
+  it(`the switch from Bitnami keeps who can connect, with ${title}`, () => {
+    const config = { ...CHART_CONFIG, networkPolicy: { allowExternal: allows, allowExternalEgress: allows } };
+    assert.match(checkOldReachability(config, oldSet([]), policies) ?? '', expected);
   });
 }
 

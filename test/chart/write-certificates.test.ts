@@ -20,7 +20,7 @@ it('the chart signs with a CA from OpenSSL in its CA Secret, and replaces a cert
     api.put(name, { ...secret, metadata: { ...metadata, uid: name, resourceVersion: '1' } });
   };
   const written = async () => {
-    await writeCertificates(context, { pods: [] }, 'update', t.signal);
+    await writeCertificates(context, { pods: [], liveSet: undefined }, 'update', t.signal);
     const pair = pairOf(api.get('demo-peer-tls')) ?? assert.fail('no certificate');
     assert.ok(chainsTo(pair.certificate, ca.certificate));
     return pair;

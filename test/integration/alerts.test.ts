@@ -110,6 +110,14 @@ const CASES: Readonly<Record<string, Case>> = {
     after: 60,
     value: '2d 22h 30m 0s',
   },
+  EtcdCaNotLoaded: {
+    state: {
+      cluster: healthy,
+      others: { 'quorate_certificate_ca_outdated{cluster="demo",namespace="default",member="demo-0"}': 1 },
+    },
+    labels: CLUSTER,
+    after: 30,
+  },
   EtcdVersionHasKnownBugs: { state: { cluster: withOldEtcd }, labels: CLUSTER, after: 60 },
 };
 

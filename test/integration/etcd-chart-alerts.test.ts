@@ -100,6 +100,10 @@ const CASES: Readonly<Record<string, readonly [changes: Series, ...firing: strin
     { [EXPIRY]: constant(6 * 86_400) },
     'alertname="EtcdCertificateExpiring",certificate="server"',
   ],
+  'a CA that is not loaded': [
+    { [`quorate_certificate_ca_outdated{${RELEASE},job="quorate-agent",member="shop-etcd-0"}`]: constant(1) },
+    'alertname="EtcdCaNotLoaded"',
+  ],
   'a failed backup': [FAILED_JOB, BACKUP_STALE],
   'a first backup that failed': [{ ...FAILED_JOB, [LAST_SUCCESS]: '_' }, BACKUP_STALE],
   'a successful backup after a failed backup': [{ ...FAILED_JOB, [LAST_SUCCESS]: constant(6_500) }],

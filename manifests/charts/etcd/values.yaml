@@ -313,8 +313,11 @@ defrag:
 
 # The Pods of the Jobs.
 jobs:
-  # Replaces the default resources.
+  # Replaces the default resources of all containers.
   resources: {}
+  # The source of the volume in which a restore prepares the data, such as `ephemeral` or
+  # `persistentVolumeClaim`. It needs twice the size of the database. The default is an `emptyDir`.
+  workVolume: {}
   # Environment variables, such as `HTTPS_PROXY` for the backup store.
   env: []
   # Labels for these Pods.

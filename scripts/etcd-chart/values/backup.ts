@@ -173,7 +173,11 @@ export const BACKUP_VALUES: Rows = {
   jobs: section(
     'The Pods of the Jobs.',
     {
-      resources: value({}, 'Replaces the default resources.', RESOURCES),
+      resources: value({}, 'Replaces the default resources of all containers.', RESOURCES),
+      workVolume: value(
+        {},
+        'The source of the volume in which a restore prepares the data, such as `ephemeral` or `persistentVolumeClaim`. It needs twice the size of the database. The default is an `emptyDir`.',
+      ),
       env: value([], 'Environment variables, such as `HTTPS_PROXY` for the backup store.'),
       podLabels: value({}, 'Labels for these Pods.', MAP),
       podAnnotations: value(

@@ -69,6 +69,16 @@ function isIssuedBy(pem: string, caPem: string): boolean {
   );
 }
 
+/** Returns when the last CA in `bundle` that has issued a certificate of `chain` expires, or Infinity if there is none. */
+export function issuerExpiryMsOf(chain: string, bundle: string): number {
+  const issuers = certificatesIn(bundle).filter((ca) =>
+    certificatesIn(chain).some((each) => isIssuedBy(each, ca)),
+  );
+  return issuers.length === 0
+    ? Infinity
+    : Math.max(...issuers.map((ca) => readCertificate(ca)?.notAfterMs ?? 0));
+}
+
 /** Returns the certificates of `ca`, starting with the one that has its key. They can be in any order. */
 export function withSignerFirst({ certificate, key }: KeyPair): string {
   const all = certificatesIn(certificate);

@@ -21,6 +21,7 @@ export type AgentReportStatus = Pick<
   | 'copiedAtIndex'
   | 'verifiedAtIndex'
 > & {
+  readonly certificates?: AgentStatus['certificates'];
   readonly data?: Pick<NonNullable<AgentStatus['data']>, 'clusterId'> | null;
   readonly decision: Pick<AgentStatus['decision'], 'kind' | 'stage'> & {
     readonly reason?: string | undefined;

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import { readCertificate } from '../../adapters/pki/read-certificate.ts';
+import { issuerExpiryMsOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { type MountedTls, TlsWatch } from '../../adapters/pki/read-mounted-tls-secret.ts';
 import { writeFileDurably } from '../../adapters/volume/write-file-durably.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
@@ -143,8 +143,8 @@ export class MemberCertificates {
   status(): NonNullable<AgentStatus['certificates']> {
     return [...this.#watches.keys()].flatMap((side) => {
       const material = this.materialOf(side);
-      const facts = material === undefined ? undefined : readCertificate(material.certificate);
-      if (material === undefined || facts === undefined) {
+      const notAfterMs = material && expiryMsOf(material);
+      if (material === undefined || notAfterMs === undefined) {
         return [];
       }
       const loaded = side === 'agent' ? material.caDigest : this.#started?.[side];
@@ -154,7 +154,7 @@ export class MemberCertificates {
           certificate: material.certificateDigest,
           authorities: material.caDigest,
           loadedAuthorities: loaded ?? null,
-          notAfter: new Date(facts.notAfterMs).toISOString(),
+          notAfter: new Date(notAfterMs).toISOString(),
         },
       ];
     });
@@ -175,6 +175,19 @@ export class MemberCertificates {
       return material !== undefined && trust !== undefined && material.caDigest !== trust;
     });
   }
+}
+
+/** The status is built for every observation, and verifying a signature is expensive. */
+const expiries = new WeakMap<MountedTls, number | undefined>();
+
+/** A certificate is useless once its CA has expired. */
+function expiryMsOf(material: MountedTls): number | undefined {
+  if (!expiries.has(material)) {
+    const { certificate, ca } = material;
+    const facts = readCertificate(certificate);
+    expiries.set(material, facts && Math.min(facts.notAfterMs, issuerExpiryMsOf(certificate, ca)));
+  }
+  return expiries.get(material);
 }
 
 function sidesOf(folders: TlsSettings['folders']): readonly (readonly [Side, string])[] {

@@ -98,7 +98,7 @@ async function backUpMember(
   source: SnapshotMember,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const { name, namespace, uid, generation, parent, replaces, createdAt } = cluster;
+  const { name, namespace, uid, generation, parent, replaces, createdAt, usedRestores } = cluster;
   const { schedule, isContinuous, isBase, purpose = 'OnDemand', takenBy } = cluster;
   const { clientUrl, clusterId: id, status } = source;
   requireCluster(cluster, id);
@@ -126,6 +126,7 @@ async function backUpMember(
       ...(parent === undefined ? {} : { parent }),
       ...(replaces && { replaces }),
       ...(createdAt && { createdAt }),
+      ...(usedRestores && { usedRestores }),
       since: new Date(Math.min(takenAtMs, history ? sinceMsOf(history) : Infinity)).toISOString(),
     },
     schedule,

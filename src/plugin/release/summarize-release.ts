@@ -14,9 +14,10 @@ import {
 import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
 import { leaderOf, memberStatuses } from '../../cluster/members/member-statuses.ts';
+import { hasOutdatedCa } from '../../model/agent-status.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import { chooseSurvivor, NEWEST, rivalsOf } from '../../model/surviving-member.ts';
-import { portsOf, readChartAnnotation } from '../../resources/chart-annotation.ts';
+import { portsOf, readChartAnnotation, readRollbackHold } from '../../resources/chart-annotation.ts';
 import {
   isAgentWarningReason,
   isNoQuorumReason,
@@ -180,6 +181,8 @@ function findProblems(
         members.find((row) => row.name === pod.name),
       ),
     ),
+    ...findOutdatedCas(observed),
+    ...findHeldRollback(facts),
     ...(isFormed ? jobProblems : []),
     ...expiring.filter(({ reason }) => reason !== 'CertificateExpired'),
   ];
@@ -197,6 +200,18 @@ function findExpiringCertificates({ pods, nowMs }: ObservedCluster): readonly Cl
   const isExpired = untilMs < nowMs;
   const message = `The ${first.side === 'client' ? 'server' : first.side} certificate ${isExpired ? 'expired' : 'expires'} on ${timestampOf(untilMs)}. Renew the certificate in its Secret. Members reload it within two minutes.`;
   return [{ reason: isExpired ? 'CertificateExpired' : 'CertificateExpiring', message }];
+}
+
+function findOutdatedCas({ pods }: ObservedCluster): readonly ClusterProblem[] {
+  const names = pods.filter((pod) => hasOutdatedCa(lastStatus(pod)?.certificates)).map(({ name }) => name);
+  const message = `etcd has not loaded the renewed CA on ${names.join(', ')}, and will reject connections when the earlier CA expires. The members restart one at a time while the others are healthy. If they do not, the log of their agent says why.`;
+  return names.length === 0 ? [] : [{ reason: 'CaNotLoaded', object: `pod/${names.at(-1)}`, message }];
+}
+
+function findHeldRollback({ set }: ReleaseSummaryInput): readonly ClusterProblem[] {
+  const hold = readRollbackHold(set);
+  const message = `etcd has not followed the last rollback, and keeps running with the values of revision ${hold?.served.revision}. To end this state, upgrade with values that etcd can follow. ${hold?.message}`;
+  return hold?.isInEffect ? [{ reason: 'RollbackHeld', message }] : [];
 }
 
 function findQuorumLoss(
@@ -269,12 +284,15 @@ function findMemberProblem(
 }
 
 function findJobProblem({ name, state, detail }: ReleaseJob): readonly ClusterProblem[] {
+  const remedy = /-setup-\w+$/.test(name)
+    ? ' After you have fixed the cause, upgrade again to run another Job.'
+    : '';
   const object = `job/${name}`;
   switch (state) {
     case 'backing-up':
       return [];
     case 'failed':
-      return [{ reason: 'JobFailed', object, message: `Job ${name} failed. ${detail}` }];
+      return [{ reason: 'JobFailed', object, message: `Job ${name} failed. ${detail}${remedy}` }];
     case 'unfinished':
       return [{ reason: 'JobUnfinished', object, message: `Job ${name} has not finished. ${detail}` }];
   }

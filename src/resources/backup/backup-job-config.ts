@@ -50,6 +50,7 @@ const configSchema = v.object({
     parent: optional,
     replaces: v.exactOptional(replacesSchema),
     createdAt: optional,
+    usedRestores: v.exactOptional(v.array(text)),
     version: v.optional(text, DEFAULT_ETCD_VERSION),
     /** Set for a restore test and an archive. */
     quotaBytes: v.exactOptional(count),

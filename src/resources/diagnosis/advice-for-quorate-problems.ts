@@ -138,6 +138,12 @@ export const QUORATE_ROWS = [
     reasons: ['JobFailed'],
     command: ({ programs }, { object }) => `${programs.kubectl} logs ${object}`,
   },
+  {
+    cause: 'CaNotLoaded',
+    reasons: ['CaNotLoaded'],
+    command: ({ programs }, { object }) => `${programs.kubectl} logs ${object} -c agent`,
+  },
+  { cause: 'RollbackHeld', reasons: ['RollbackHeld'], command: runPlugin('status') },
   { cause: 'HistoryGrowing', reasons: ['HistoryGrowing'], command: patchSpec(() => COMPACTION_PATCH) },
   { cause: 'Superseded', reasons: ['TakenOver'], command: runPlugin('backups') },
   { cause: 'PredecessorFound', reasons: ['PredecessorBackups'], command: restorePredecessor },

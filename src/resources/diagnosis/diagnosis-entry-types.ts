@@ -25,6 +25,8 @@ export const PLUGIN_REASONS = [
   'RestoreWaits',
   'JobUnfinished',
   'JobFailed',
+  'CaNotLoaded',
+  'RollbackHeld',
 ] as const;
 
 type PluginReason = (typeof PLUGIN_REASONS)[number];

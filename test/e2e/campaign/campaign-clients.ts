@@ -77,6 +77,15 @@ export class CampaignClients {
     return { clusterId: hexOf(header.cluster_id), keys: new Set(kvs.map(({ key }) => String(key))) };
   }
 
+  /** Works without `run`, and closes its connections. */
+  async readAfterLogin(): ReturnType<CampaignClients['readAll']> {
+    await this.#logIn();
+    return this.readAll().finally(() => {
+      this.#clients.close();
+      this.#logins.close();
+    });
+  }
+
   async #write(): Promise<void> {
     const key = `write/${this.#next++}`;
     try {

@@ -9,7 +9,7 @@ import { CHART_VERSIONS, type ChartStep, type Upgrade } from '../../campaign/dra
 import { type Excuses, isDeleting, Monitor } from '../../campaign/monitor.ts';
 import { type Check, describeSnapshot, Finding, type Snapshot, versionOf } from '../../campaign/target.ts';
 import type { AnyModel } from '../../support/any-object.ts';
-import { parentChartOf } from '../support/chart-steps.ts';
+import { FAILING_HOOK, parentChartOf } from '../support/chart-steps.ts';
 import { ATOMIC, type HelmRelease } from '../support/helm-release.ts';
 import { openTerminal } from '../support/terminal.ts';
 import type { Testbed } from '../support/testbed.ts';
@@ -33,13 +33,6 @@ const DEFECTS = {
   unschedulable: { 'resources.requests.cpu': '1000' },
   missingImage: { 'image.repository': 'localhost/missing', 'image.pullPolicy': 'Never' },
   failingHook: {},
-};
-
-/** The API server rejects its name. It runs after the hook of the etcd chart. */
-const FAILING_HOOK = {
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { name: 'Invalid', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
 };
 
 export class ChartRun {

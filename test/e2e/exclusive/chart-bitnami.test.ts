@@ -95,15 +95,9 @@ function testCompleteSwitches(): void {
       assert.deepEqual(release.podUids(), before);
       await switchByPage(release);
       const switched = release.podUids();
-      await release.run('Finish the switch');
-      assert.match((await release.rollBack()).stderr, /StatefulSet/);
       await upgrade(release, {}, /^exit 0/);
-      assert.deepEqual(
-        release.podUids(),
-        switched,
-        'neither an upgrade nor the failed rollback restarts a Pod',
-      );
-      await returnByPage(release, 'Return after a later upgrade');
+      assert.deepEqual(release.podUids(), switched, 'an upgrade restarts no Pod');
+      await returnByPage(release, 'Return if the StatefulSet was replaced');
     }),
   );
 

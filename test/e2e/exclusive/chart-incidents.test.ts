@@ -13,6 +13,8 @@ import { startWriter } from '../support/writer.ts';
 
 const UNSCHEDULABLE = { resources: resourcesWith({ cpu: '1000' }) };
 const TIMED_OUT = /deadline exceeded|timed out/;
+const CLAIM = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+const WORK_PVC = { jobs: { workVolume: { ephemeral: { volumeClaimTemplate: { spec: CLAIM } } } } };
 const PODS = [0, 1, 2].map((ordinal) => `${NAME}-${ordinal}`);
 
 /** The writer has its own user, so that it continues when root's password changes. */
@@ -24,11 +26,11 @@ async function startOwnWriter(testbed: Testbed, release: HelmRelease) {
 }
 
 /** Requests a restore whose work volume exceeds a quota, and returns a function that removes the quota. */
-async function requestBlockedRestore({ space: { kubectl } }: Testbed, release: HelmRelease) {
+async function requestBlockedRestore({ space: { kubectl } }: Testbed, release: HelmRelease, values = {}) {
   await release.backUp('before');
   await release.etcdctl('put', 'state', 'after the backup');
   await kubectl.must(['create', 'quota', 'volumes', '--hard=persistentvolumeclaims=0']);
-  await release.assertRefused({ restore: { name: 'oops' } }, TIMED_OUT, '--timeout=30s');
+  await release.assertRefused({ ...values, restore: { name: 'oops' } }, TIMED_OUT, '--timeout=30s');
   return () => kubectl.must(['delete', 'quota', 'volumes']);
 }
 
@@ -71,7 +73,7 @@ e2eTest('a release goes through six incidents without losing a write', { minutes
   assert.equal((await release.history()).at(-1)?.status, 'deployed');
 
   await writer.section('withdrawn restore');
-  const removeQuota = await requestBlockedRestore(testbed, release);
+  const removeQuota = await requestBlockedRestore(testbed, release, WORK_PVC);
   const requesting = String((await release.history()).at(-1)?.revision);
   await release.apply({});
   assert.equal((await release.setupJobs()).length, 1);

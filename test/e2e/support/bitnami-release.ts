@@ -106,7 +106,6 @@ export async function installBitnami(testbed: Testbed, old: OldRelease) {
       const { code, stdout, stderr } = await helm.run([...upgrade, ...flags], { timeoutMs: COMMAND_MS_MAX });
       return `exit ${code}\n${stdout}${stderr}`;
     },
-    rollBack: () => helm.run(['rollback', RELEASE, '1'], { timeoutMs: COMMAND_MS_MAX }),
   };
 }
 

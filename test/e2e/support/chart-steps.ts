@@ -60,3 +60,10 @@ export async function assertRootPassword(
     assert.match((await logIn(retired)).stderr, /authentication failed/, 'etcd rejects the retired password');
   }
 }
+
+/** A hook of the parent chart that runs after the hook of the etcd chart. The API server rejects its name. */
+export const FAILING_HOOK = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'Invalid', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
+};

@@ -8,6 +8,7 @@ import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { HELM, HELM_3 } from '../../../scripts/tools/go-tools.ts';
 import { ordinalsOf } from '../../../src/model/member-names-and-urls.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
+import type { AnyModel } from '../../support/any-object.ts';
 import { currentRelease, type Release } from './earlier-release.ts';
 import { createKubectl } from './kubectl.ts';
 import { applyS3Credentials, startS3Store } from './s3-store.ts';
@@ -48,6 +49,7 @@ export async function openRelease(testbed: Testbed) {
     helm,
     run,
     change,
+    values: (): AnyModel => values,
     /** Makes later upgrades use the chart and the image of another release of quorate. */
     use: (release: Release) => change(writeParentChart(chart, release)),
     /** Adds objects to the parent chart. */

@@ -10,6 +10,7 @@ import { deploy, type Outcome, rollBack, uninstall } from './deploy.ts';
 import {
   annotationOf,
   fail,
+  holdOf,
   isReady,
   isRolledOut,
   leaderOf,
@@ -100,8 +101,9 @@ async function changeAndRevert(
   if (outcome !== 'refused' && checker.starts === starts) {
     note(release, 'reverted');
     const result = resultOf(release, `${CLUSTER}-prepare`);
-    if (result?.type === 'Failed') {
-      fail(release, 'revertIsAccepted', `${JSON.stringify(fields)} cannot be reverted: ${result.message}`);
+    const refusal = result?.type === 'Failed' ? result : holdOf(release);
+    if (refusal !== undefined) {
+      fail(release, 'revertIsAccepted', `${JSON.stringify(fields)} cannot be reverted: ${refusal.message}`);
     }
   }
   obstacles.delete('members');

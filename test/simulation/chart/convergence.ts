@@ -12,6 +12,7 @@ import {
   BACKUP_PASSWORD,
   entryOf,
   fail,
+  holdOf,
   isRolledOut,
   leaderOf,
   note,
@@ -100,7 +101,8 @@ function setupResultOf(release: Release): ReturnType<typeof resultOf> {
 async function repeatFailedDeployment(release: Release, { dataMinor }: ReleaseChecker): Promise<void> {
   const { world, history, applied } = release;
   const live = applied.at(-1);
-  release.values = live?.values ?? release.values;
+  const served = applied.findLast(({ config }) => config.setupJob === holdOf(release)?.served.setupJob);
+  release.values = (served ?? live)?.values ?? release.values;
   if (live !== undefined && history.at(-1)?.status === 'pending-rollback') {
     await rollBack(release, live, 300);
   }
@@ -116,6 +118,7 @@ async function repeatFailedDeployment(release: Release, { dataMinor }: ReleaseCh
   const isAbandoned = history.at(-1) !== applied.at(-1) && resultOf(release, HOOK)?.type === 'Complete';
   if (
     isAbandoned ||
+    served !== undefined ||
     annotationOf(release) === undefined ||
     replicas !== size ||
     !isDeepStrictEqual(values, release.values)

@@ -3,6 +3,8 @@ import type { Json } from '../operator/object-store.ts';
 import { sleep } from '../operator/stage.ts';
 import {
   annotationOf,
+  fail,
+  holdOf,
   isRolledOut,
   note,
   type Release,
@@ -93,6 +95,9 @@ async function run(
   }
   const result = resultOf(release, hook.metadata.name);
   if (result?.type !== 'Complete') {
+    if (status === 'pending-rollback' && result?.message !== 'DeadlineExceeded' && annotationOf(release)) {
+      fail(release, 'parentRollsBack', `the hook refuses a rollback: ${result?.message}`);
+    }
     return end(result?.message === 'DeadlineExceeded' ? 'hook-timed-out' : 'refused');
   }
   const { name = '' } = config.restore ?? {};
@@ -111,7 +116,8 @@ async function run(
     }
   }
   const isDone = (): boolean =>
-    isRolledOut(release) && resultOf(release, config.setupJob)?.type === 'Complete';
+    (isRolledOut(release) || holdOf(release) !== undefined) &&
+    resultOf(release, config.setupJob)?.type === 'Complete';
   const hasFailed = (): boolean => resultOf(release, config.setupJob)?.type === 'Failed';
   await waitFor(release, seconds.wait, () => isDone() || hasFailed());
   revision.status = seconds.wait === 0 || isDone() ? 'deployed' : 'failed';

@@ -15,7 +15,7 @@ const SETUP = 'chart/run-setup.ts';
 const PREPARE = 'chart/run-prepare.ts';
 const RECORDED = 'chart/recorded-state.ts';
 const SECRETS = 'chart/write-secrets.ts';
-const SYNC = 'agent/password/sync-root-password.ts';
+const SYNC = 'agent/chart/sync-root-password.ts';
 
 const EPHEMERAL = 'agent/decide/startup/replace-lost-ephemeral-cluster.ts';
 
@@ -70,6 +70,12 @@ export const CHART_BUGS: readonly ChartBug[] = [
     story: 'skippedMinor',
   },
   {
+    name: 'the hook refuses a rollback that etcd cannot follow',
+    edits: [[PREPARE, 'error instanceof ChartError &&', 'false &&']],
+    breaks: 'parentRollsBack',
+    story: 'heldVersion',
+  },
+  {
     name: 'versions are not compared',
     edits: [[CHECK, 'checkVersion(config, release) ??', '']],
     breaks: 'versionFitsData',
@@ -92,7 +98,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
     name: 'a password that was never enabled cannot be disabled',
     edits: [
       [CHECK, '(release.recorded ?? release.annotation)', 'release.annotation'],
-      [CHECK, '!(hasTls({ security }) || hasTls({ security: before }))', "before === 'none'"],
+      [CHECK, '!(hasTls(config) || hasTls({ security: before }))', "before === 'none'"],
     ],
     breaks: 'revertIsAccepted',
     story: 'revertedAuth',
@@ -117,7 +123,13 @@ export const CHART_BUGS: readonly ChartBug[] = [
   },
   {
     name: 'the password is set once for each setup Job',
-    edits: [[SYNC, 'password === undefined && connection?.metadata', 'connection?.metadata']],
+    edits: [
+      [
+        SYNC,
+        '(password ?? publishedPasswordOf(connection, desired)) !== undefined',
+        'connection?.metadata.annotations?.[AUTH_SYNCED_ANNOTATION] !== synced',
+      ],
+    ],
     breaks: 'passwordFollowsSecret',
     story: 'rotatedSecret',
   },

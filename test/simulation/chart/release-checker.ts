@@ -10,7 +10,16 @@ import type { Change, Json } from '../operator/object-store.ts';
 import { CLUSTER, FORMATION, restoreRecordOf } from '../operator/stage.ts';
 import type { WorldFact } from '../world.ts';
 import { DELAY_MS_MAX } from './connections.ts';
-import { annotationOf, entryOf, fail, type Invariant, note, type Release, restoresOf } from './release.ts';
+import {
+  annotationOf,
+  entryOf,
+  fail,
+  holdOf,
+  type Invariant,
+  note,
+  type Release,
+  restoresOf,
+} from './release.ts';
 import { hasExpiredCertificate } from './user-secrets.ts';
 
 /** An agent acts on a password for ten seconds after it has read it. */
@@ -104,7 +113,14 @@ export class ReleaseChecker {
         }
         throw error;
       });
-      if (progress.kind === 'done' && objection !== undefined && this.#findObjection(config) !== undefined) {
+      const isHeld = holdOf(release)?.setupJobs.includes(config.setupJob);
+      if (progress.kind === 'done' && isHeld) {
+        note(release, 'rollback held');
+      } else if (
+        progress.kind === 'done' &&
+        objection !== undefined &&
+        this.#findObjection(config) !== undefined
+      ) {
         fail(release, objection[0], `the hook accepts ${objection[1]}`);
       }
       return progress;
@@ -122,7 +138,7 @@ export class ReleaseChecker {
     const live = annotationOf(release);
     const used = restore === null ? undefined : this.#cutOver.get(restore.name);
     const { dataMinor = minorOf(version) } = this;
-    if (live?.setupJob === setupJob) {
+    if (live?.setupJob === setupJob && !holdOf(release)?.isInEffect) {
       return undefined;
     }
     if (used !== undefined && !isDeepStrictEqual(used, restore)) {

@@ -1,7 +1,11 @@
 /** The state of one simulated release, and facts about it that the chart's code cannot see. */
 import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
-import { type ChartAnnotation, readChartAnnotation } from '../../../src/resources/chart-annotation.ts';
+import {
+  type ChartAnnotation,
+  readChartAnnotation,
+  readRollbackHold,
+} from '../../../src/resources/chart-annotation.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';
 import { linearizableList } from '../etcd-calls.ts';
 import type { EtcdProc } from '../etcd-state.ts';
@@ -20,6 +24,7 @@ export type Invariant =
   | 'retiredPasswordStaysRetired'
   | 'passwordFollowsSecret'
   | 'revertIsAccepted'
+  | 'parentRollsBack'
   | 'versionFitsData'
   | 'scaleDownKeepsQuorum'
   | 'lateSecretsWork'
@@ -84,6 +89,10 @@ export async function waitFor(release: Release, seconds: number, isTrue: () => b
 
 export function annotationOf({ store }: Release): ChartAnnotation | undefined {
   return readChartAnnotation(store.get('StatefulSet', CLUSTER));
+}
+
+export function holdOf({ store }: Release): ReturnType<typeof readRollbackHold> {
+  return readRollbackHold(store.get('StatefulSet', CLUSTER));
 }
 
 export function restoresOf({ store }: Release): ReturnType<typeof restoreRecordOf> {

@@ -68,6 +68,7 @@ export function render(values: Values, revision: number): Manifest {
     revision,
     connectionKeys: {},
     flags: {},
+    tlsSecret: config.tlsSecret,
     isEphemeral: values.isEphemeral,
   };
   const labels = { [CLUSTER_LABEL]: CLUSTER };

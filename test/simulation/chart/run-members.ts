@@ -1,16 +1,17 @@
 /** What the chart's members have in addition to the operator's: rolling updates, and the agents' password sync. */
-import { ledClusterOf } from '../../../src/agent/password/run-password-sync.ts';
-import { RootPasswordSync } from '../../../src/agent/password/sync-root-password.ts';
+import { ledClusterOf } from '../../../src/agent/chart/run-password-sync.ts';
+import { RootPasswordSync } from '../../../src/agent/chart/sync-root-password.ts';
 import { ordinalsOf } from '../../../src/model/member-names-and-urls.ts';
 import { isPlain, TLS_ANNOTATION, type TlsMode, tlsModeIn } from '../../../src/resources/tls-mode.ts';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import type { Agent } from '../agent-state.ts';
 import type { Pod } from '../kube-state.ts';
 import { addressOf } from '../operator/member-objects.ts';
+import type { Json } from '../operator/object-store.ts';
 import { CLUSTER, later, sleep, traceLine } from '../operator/stage.ts';
 import { NAMES } from '../world.ts';
 import { apiOf, authApiOf } from './connections.ts';
-import { isReady, isUpdated, type Release, spawn, waitFor } from './release.ts';
+import { isReady, isRolledOut, isUpdated, type Release, spawn, waitFor } from './release.ts';
 import type { ReleaseChecker } from './release-checker.ts';
 import { OWN_TLS, TOO_MANY_CPUS } from './render-values.ts';
 
@@ -39,7 +40,12 @@ export function runMembers(release: Release, checker: ReleaseChecker): void {
   const started = new WeakSet<Pod>();
   world.kube.isEphemeralRelease = release.isEphemeral;
   release.hasStarted = (pod) => !release.isEphemeral || isPlain(tlsOf(pod)) || started.has(pod);
+  let current: Json;
+  release.setForNewPod = (set) =>
+    isPartitioned(set) ? { ...set, spec: { ...set.spec, template: current.spec.template } } : set;
   const tick = (): void => {
+    const set = store.get('StatefulSet', CLUSTER);
+    current = current?.metadata.uid !== set?.metadata.uid || isRolledOut(release) ? set : current;
     rollOut(release);
     for (const pod of world.kube.pods) {
       const { agent, ordinal } = pod;
@@ -56,11 +62,16 @@ export function runMembers(release: Release, checker: ReleaseChecker): void {
   tick();
 }
 
+function isPartitioned({ spec }: Json): boolean {
+  return spec.updateStrategy.rollingUpdate?.partition > 0;
+}
+
 /** Replaces Pods from the highest ordinal down. With the Parallel policy, lower ordinals need not be ready. */
 function rollOut(release: Release): void {
   const set = release.store.get('StatefulSet', CLUSTER);
   if (
     set?.spec.updateStrategy.type !== 'RollingUpdate' ||
+    isPartitioned(set) ||
     set.status?.observedGeneration !== set.metadata.generation
   ) {
     return;

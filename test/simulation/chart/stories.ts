@@ -45,6 +45,8 @@ export const STORIES = {
   revertedAuth: story(['revertAuth']),
   skippedMinor: story(['blockMembers', 'upgrade', 'wait', 'upgrade'], OLD, SYNC),
   downgrade: story(['upgrade', 'settle', 'downgrade']),
+  heldVersion: story(['upgrade', 'settle', 'rollBackOnce', 'wait', 'replaceAllPods', 'settle'], {}, HELM),
+  heldSize: story(['scaleUp', 'settle', 'loseNode', 'rollBackOnce', 'wait'], {}, HELM),
   lostNode: story(['loseNode', 'scaleToOne', 'wait'], THREE),
   passwordInOutage: story(
     ['blockMembers', 'restart', 'wait', 'setPassword', 'wait'],

@@ -115,7 +115,11 @@ function syncStatefulSet({ world, store }: Stage): void {
     return;
   }
   const isSetDeleting = set === undefined || set.metadata.deletionTimestamp !== undefined;
-  const replicas = set?.spec.replicas ?? api.replicas;
+  // A scale-down does not remove the Pods that have another controller.
+  const foreign = store
+    .all('Pod')
+    .filter(({ metadata }) => metadata.ownerReferences?.[0]?.kind === 'ConfigMap');
+  const replicas = foreign.length > 0 ? api.replicas : (set?.spec.replicas ?? api.replicas);
   if (isSetDeleting !== api.isSetDeleting || replicas !== api.replicas) {
     changeApi(world, { isSetDeleting, replicas, setUid: set?.metadata.uid ?? api.setUid });
     armSync(world);
@@ -153,10 +157,11 @@ function syncPodObjects(stage: Stage): void {
 
 function createPodObject(stage: Stage, name: string, uid: string): void {
   const { store } = stage;
-  const set = store.get('StatefulSet', CLUSTER);
-  if (set === undefined) {
+  const live = store.get('StatefulSet', CLUSTER);
+  if (live === undefined) {
     return;
   }
+  const set = stage.setForNewPod?.(live) ?? live;
   if (set.spec.template.spec?.priorityClassName === MISSING) {
     warnAbout(stage, set, 'FailedCreate', 'no PriorityClass with name missing was found');
     return;

@@ -50,6 +50,8 @@ export type Stage = {
   faults: ActiveFaults;
   /** Whether a fault has removed or stopped a member, so that the quorum may really be lost. */
   mayLoseQuorum: boolean;
+  /** Returns the StatefulSet whose template a new Pod gets, if a partition selects an earlier one. */
+  setForNewPod?: (set: Json) => Json;
   /** Returns whether the startup probe has succeeded, if it checks more than that etcd serves. */
   hasStarted?: (pod: Pod) => boolean;
   killOperator: () => void;

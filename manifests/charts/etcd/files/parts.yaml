@@ -1348,14 +1348,7 @@ jobs:
                       - key: "ca.crt"
                         path: "ca.crt"
           - name: "work"
-            ephemeral:
-              volumeClaimTemplate:
-                spec:
-                  accessModes:
-                    - "ReadWriteOnce"
-                  resources:
-                    requests:
-                      storage: ""
+            emptyDir: {}
           - name: "gate"
             emptyDir:
               medium: "Memory"
@@ -1703,6 +1696,49 @@ rules:
       verbs:
         - "get"
         - "update"
+  tls:
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "delete"
+  providedCa:
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      resourceNames:
+        - "__NAME__-server-tls"
+        - "__NAME__-client-tls"
+      verbs:
+        - "get"
+        - "update"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      resourceNames:
+        - "__NAME__-peer-tls"
+      verbs:
+        - "get"
+  networkPolicy:
+    - apiGroups:
+        - "networking.k8s.io"
+      resources:
+        - "networkpolicies"
+      verbs:
+        - "list"
   prepare:
     - apiGroups:
         - "batch"
@@ -1722,6 +1758,22 @@ rules:
         - "pods"
       verbs:
         - "patch"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "update"
     - apiGroups:
         - ""
       resources:
@@ -1786,6 +1838,12 @@ rules:
         - "apps"
       resources:
         - "statefulsets"
+      verbs:
+        - "create"
+    - apiGroups:
+        - "apps"
+      resources:
+        - "statefulsets"
       resourceNames:
         - "__NAME__"
       verbs:
@@ -1811,6 +1869,22 @@ rules:
         - "pods"
       verbs:
         - "patch"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "update"
     - apiGroups:
         - ""
       resources:
@@ -1872,6 +1946,7 @@ rules:
         - "__NAME__"
       verbs:
         - "get"
+        - "update"
     - apiGroups:
         - ""
       resources:
@@ -2104,3 +2179,12 @@ alerts:
       summary: "Certificate of an etcd cluster is about to expire"
       description: "Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }} and has not been renewed. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
       runbook_url: "docs/runbooks/EtcdCertificateExpiring.md"
+  - alert: "EtcdCaNotLoaded"
+    expr: "max by (cluster, namespace) (quorate_certificate_ca_outdated{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-agent\"}) == 1"
+    for: "30m"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "etcd cluster has not loaded its renewed CA"
+      description: "Members of cluster {{ $labels.namespace }}/{{ $labels.cluster }} still trust only an earlier CA, and will reject connections when it expires. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
+      runbook_url: "docs/runbooks/EtcdCaNotLoaded.md"

@@ -1021,13 +1021,18 @@ rows:
     rows:
       resources:
         kind: "honored"
-        description: "Replaces the default resources."
+        description: "Replaces the default resources of all containers."
         type: "object"
         default: {}
         keys:
           - "requests"
           - "limits"
           - "claims"
+      workVolume:
+        kind: "honored"
+        description: "The source of the volume in which a restore prepares the data, such as `ephemeral` or `persistentVolumeClaim`. It needs twice the size of the database. The default is an `emptyDir`."
+        type: "object"
+        default: {}
       env:
         kind: "honored"
         description: "Environment variables, such as `HTTPS_PROXY` for the backup store."

@@ -8,7 +8,7 @@
 {{- $job := get $parts.jobs ($restores | ternary "restore" (eq .task "prepare" | ternary "prepare" "plain")) -}}
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
-{{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
+{{- range concat ($spec.initContainers | default list) $spec.containers }}{{ if $values.jobs.resources }}{{ $_ := set . "resources" $values.jobs.resources }}{{ end }}{{ end -}}
 {{- $deadNode := $spec.tolerations -}}
 {{- include "quorate.applyCommonValues" (dict "root" $root "spec" $spec) -}}
 {{- $own := get (dict "prepare" $values.preUpgradeJob "backup" $values.disasterRecovery.cronjob "defrag" $values.defrag.cronjob) .task | default (dict "podLabels" dict "podAnnotations" dict) -}}
@@ -28,7 +28,7 @@
 {{- $account := printf "%s-%s" $name .task -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
-{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision))) -}}
+{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision "isHook" (eq .task "prepare")))) -}}
 
 {{- range $values.jobs.env -}}
 {{- $variable := include "quorate.text" .name -}}
@@ -67,13 +67,7 @@
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" .volume.name "mountPath" .mountPath "readOnly" (not .isWritable))) -}}
 {{- end -}}
 {{- range $spec.volumes -}}
-{{- if and .ephemeral (not $values.persistence.enabled) -}}
-{{- $_ := set (unset . "ephemeral") "emptyDir" dict -}}
-{{- else if .ephemeral -}}
-{{- $_ := set .ephemeral.volumeClaimTemplate "metadata" (dict "labels" $values.commonLabels "annotations" $values.commonAnnotations) -}}
-{{- $work := .ephemeral.volumeClaimTemplate.spec -}}
-{{- range $field, $value := pick (include "quorate.claim" $root | fromYaml).spec "resources" "storageClassName" }}{{ $_ := set $work $field $value }}{{ end -}}
-{{- end -}}
+{{- if and (eq .name "work") $values.jobs.workVolume }}{{ $_ := merge (unset . "emptyDir") (deepCopy $values.jobs.workVolume) }}{{ end -}}
 {{- end -}}
 {{- toYaml $job -}}
 {{- end -}}
@@ -125,8 +119,10 @@
 {{- else if ne .task "agent" -}}
 {{- $secrets = concat $secrets (list .root.Values.tls.existingSecret .root.Values.auth.token.privateKey.existingSecret) -}}
 {{- else if ne (include "quorate.security" .root) "none" -}}
-{{- $rules = concat $rules $all.password -}}
+{{- $rules = concat $rules $all.password (.root.Values.tls.enabled | ternary $all.tls list) (empty .root.Values.tls.existingSecret | ternary list $all.providedCa) -}}
+{{- $secrets = append $secrets .root.Values.tls.existingSecret -}}
 {{- end -}}
+{{- if and (eq .task "prepare") .root.Values.networkPolicy.enabled }}{{ $rules = concat $rules $all.networkPolicy }}{{ end -}}
 {{- with compact $secrets -}}
 {{- $rules = append $rules (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" . "verbs" (list "get")) -}}
 {{- end -}}

@@ -51,7 +51,8 @@
 {{- $_ := set $pod.metadata "labels" (merge $own $values.podLabels (include "quorate.labels" . | fromYaml)) -}}
 {{- $scrape := merge dict $values.metrics.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" (toString $values.containerPorts.metrics)) -}}
 {{- $_ := merge $pod.metadata.annotations $values.podAnnotations ($values.metrics.enabled | ternary $scrape dict) -}}
-{{- $_ := set $spec "serviceAccountName" (include "quorate.serviceAccountName" .) -}}
+{{- /* Kubernetes would fill in the deprecated field, which a rollback to a chart without a ServiceAccount then keeps. */ -}}
+{{- range list "serviceAccountName" "serviceAccount" }}{{ $_ := set $spec . (include "quorate.serviceAccountName" $) }}{{ end -}}
 {{- range $field := list "automountServiceAccountToken" "hostAliases" "shareProcessNamespace" }}{{ with get $values $field }}{{ $_ := set $spec $field . }}{{ end }}{{ end -}}
 
 {{- $grace := atoi $values.terminationGracePeriodSeconds | default $spec.terminationGracePeriodSeconds | int -}}

@@ -117,22 +117,26 @@ true
 {{- $password := not .Values.auth.rbac.create | ternary nil (dict "name" (include "quorate.secretName" .) "key" (include "quorate.secretPasswordKey" .)) -}}
 {{- $desired := empty $password | ternary nil (include "quorate.desiredPassword" . | fromJson) -}}
 {{- $restore := empty .Values.restore.name | ternary nil .Values.restore -}}
-{{- $annotation := dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "quorate.pod" . | sha256sum | trunc 16) "claimDigest" (include "quorate.inheritedFields" . | empty | ternary (include "quorate.claims" . | sha256sum | trunc 16) "inherited") "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "quorate.flags" . | fromJson)) -}}
+{{- $annotation := dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "quorate.pod" . | sha256sum | trunc 16) "claimDigest" (include "quorate.claims" . | sha256sum | trunc 16) "tlsSecret" .Values.tls.existingSecret "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "quorate.flags" . | fromJson)) -}}
+{{- if include "quorate.inheritedFields" . }}{{ $_ := set $annotation "valuesClaimDigest" $annotation.claimDigest }}{{ $_ := set $annotation "claimDigest" "inherited" }}{{ end -}}
 {{- $ports := merge (dict "service" .Values.service.ports.client) .Values.containerPorts -}}
 {{- if ne (toJson $ports) (dict "client" 2379 "peer" 2380 "metrics" 2381 "service" 2379 | toJson) }}{{ $_ := set $annotation "ports" $ports }}{{ end -}}
 {{- if not .Values.persistence.enabled }}{{ $_ := set $annotation "isEphemeral" true }}{{ end -}}
 {{- toJson $annotation -}}
 {{- end -}}
 
-{{/* See src/chart/config.ts. Takes `root`, and optionally `revision`. */}}
+{{/* See src/chart/config.ts. Takes `root`, and optionally `revision` and `isHook`. */}}
 {{- define "quorate.config" -}}
+{{- $isHook := .isHook -}}
 {{- $revision := .revision | default "{}" | fromJson -}}
 {{- with .root -}}
 {{- $values := .Values -}}
 {{- $config := merge (include "quorate.annotation" . | fromJson) $revision -}}
-{{- range $field, $value := dict "name" (include "quorate.fullname" .) "namespace" .Release.Namespace "clusterDomain" $values.clusterDomain "size" (int $values.replicaCount) "version" $values.version "options" (include "quorate.options" . | fromJson) "volumeSize" $values.persistence.size "isPasswordProvided" (not (empty $values.auth.rbac.existingSecret)) "tlsSecret" $values.tls.existingSecret "extraSANs" $values.tls.extraSANs "skipsHealthChecks" $values.skipHealthChecks "backup" nil -}}
+{{- range $field, $value := dict "name" (include "quorate.fullname" .) "namespace" .Release.Namespace "clusterDomain" $values.clusterDomain "size" (int $values.replicaCount) "version" $values.version "options" (include "quorate.options" . | fromJson) "volumeSize" $values.persistence.size "isPasswordProvided" (not (empty $values.auth.rbac.existingSecret)) "extraSANs" $values.tls.extraSANs "skipsHealthChecks" $values.skipHealthChecks "backup" nil -}}
 {{- $_ := set $config $field $value -}}
 {{- end -}}
+{{- if $isHook }}{{ $_ := set $config "immutableFields" (include "quorate.immutableFields" . | fromYaml) }}{{ end -}}
+{{- if and $isHook $values.networkPolicy.enabled }}{{ $_ := set $config "networkPolicy" (pick $values.networkPolicy "allowExternal" "allowExternalEgress") }}{{ end -}}
 {{- with include "quorate.signingKey" . }}{{ $_ := set $config "signingKey" (fromJson .) }}{{ end -}}
 {{- if or $values.commonLabels $values.commonAnnotations }}{{ $_ := set $config "commonMetadata" (dict "labels" (omit $values.commonLabels "app.kubernetes.io/instance" "app.kubernetes.io/managed-by") "annotations" $values.commonAnnotations) }}{{ end -}}
 {{- if include "quorate.declinesJwt" . }}{{ $_ := set $config "declinesJwt" true }}{{ end -}}

@@ -16,24 +16,11 @@ kind: StatefulSet
 metadata: {{- include "quorate.metadata" (dict "root" . "annotations" $annotations) | nindent 2 }}
 spec:
   replicas: {{ int .Values.replicaCount }}
-  serviceName: {{ include "quorate.fullname" . }}-headless
-  podManagementPolicy: Parallel
-  {{- $inherited := include "quorate.inheritedFields" . | default "{}" | fromJson }}
-  {{- if $inherited }}
-  # Without a partition, Kubernetes would re-create a deleted Pod from the old template, which no Service selects.
-  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
-  selector: {{ toJson $inherited.selector }}
-  {{- else }}
+  {{- include "quorate.immutableFields" . | nindent 2 }}
   updateStrategy: {type: RollingUpdate}
-  selector:
-    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
-  {{- end }}
   template: {{- include "quorate.pod" . | nindent 4 }}
-  {{- if .Values.persistence.enabled }}
-  volumeClaimTemplates: {{- prepend .Values.extraVolumeClaimTemplates ($inherited.claim | default (include "quorate.claim" . | fromYaml)) | toYaml | nindent 4 }}
-  {{- if .Values.persistentVolumeClaimRetentionPolicy.enabled }}
+  {{- if and .Values.persistence.enabled .Values.persistentVolumeClaimRetentionPolicy.enabled }}
   persistentVolumeClaimRetentionPolicy: {{ omit .Values.persistentVolumeClaimRetentionPolicy "enabled" | toJson }}
-  {{- end }}
   {{- end }}
 {{- if .Values.pdb.create }}
 ---

@@ -75,10 +75,6 @@ export class RootPasswordSync {
       publishedPasswordOf(connection, desired),
       signal,
     );
-    // Authentication is disabled once for each revision, so that it stays on if a user enables it afterward.
-    if (password === undefined && connection?.metadata.annotations?.[AUTH_SYNCED_ANNOTATION] === synced) {
-      return;
-    }
 
     const publish = async (annotations?: Readonly<Record<string, string>>): Promise<void> => {
       if (copy?.metadata.labels?.[CLUSTER_LABEL] === cluster && password !== undefined) {
@@ -92,7 +88,10 @@ export class RootPasswordSync {
       );
     };
 
-    await this.#syncEtcd(led, password, { readAtMs, beforeEnabling: publish }, signal);
+    // A password is published before authentication is enabled. Without one, the user has enabled it, if anyone has.
+    if ((password ?? publishedPasswordOf(connection, desired)) !== undefined) {
+      await this.#syncEtcd(led, password, { readAtMs, beforeEnabling: publish }, signal);
+    }
     await publish({ [AUTH_SYNCED_ANNOTATION]: synced });
   }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
-import { RootPasswordSync } from '../../../src/agent/password/sync-root-password.ts';
+import { RootPasswordSync } from '../../../src/agent/chart/sync-root-password.ts';
 import { opaqueSecret } from '../../../src/resources/connection-secret.ts';
 import { CHART_CONFIG } from '../../chart/chart-config-fixture.ts';
 import { fakeAuthApi } from '../../support/fake-auth-api.ts';

@@ -1,0 +1,149 @@
+/**
+ * Keeps etcd as it is during a rollback that it cannot follow. A hook that failed would keep the parent chart from rolling
+ * back, and would lock the release. Helm therefore applies the earlier StatefulSet, but a partition keeps its template
+ * from the Pods. The Pods that its size would remove belong to the formation ConfigMap until the size is put back.
+ */
+
+import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
+import type { KubeMetadata, LiveObject, Pod } from '../adapters/kube/kubernetes-models.ts';
+import { POD } from '../adapters/kube/resource-type.ts';
+import { HOLD_ANNOTATION, type RollbackHold, readRollbackHold } from '../resources/chart-annotation.ts';
+import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
+import { everyPodNameOf } from '../resources/object-names.ts';
+import { changeSet } from './change-stateful-set.ts';
+import type { ChartContext } from './job-context.ts';
+import type { ObservedRelease } from './observe-release.ts';
+
+// Each function returns whether it has made a change, after which the release must be observed again.
+
+/** Takes one step toward holding the rollback. `message` says why etcd cannot follow. */
+export async function holdRollback(
+  context: ChartContext,
+  { liveSet, liveRecord, livePods, annotation, recorded, pods }: ObservedRelease,
+  message: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { name, setupJob, size: target } = context.config;
+  if (liveSet === undefined || annotation === undefined) {
+    return false;
+  }
+
+  const before = readRollbackHold(liveSet);
+  // A cluster can always stop, and a stopped cluster can only start with all its members.
+  const size = target === 0 ? 0 : liveSet.spec?.replicas || (recorded?.size ?? 0);
+  const generation = liveSet.metadata.generation ?? 0;
+  const partition = everyPodNameOf(name).length;
+  const isChanged = liveSet.spec?.updateStrategy?.rollingUpdate?.partition !== partition;
+  if (isChanged || !before?.setupJobs.includes(setupJob) || before.size !== size) {
+    const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition } };
+    const hold: RollbackHold = {
+      format: 1,
+      setupJobs: before?.isInEffect ? [annotation.setupJob, setupJob] : [setupJob],
+      served: before?.isInEffect ? before.served : annotation,
+      size,
+      generation: generation + Number(isChanged),
+      message,
+    };
+    const annotations = { ...liveSet.metadata.annotations, [HOLD_ANNOTATION]: JSON.stringify(hold) };
+    await changeSet(context, liveSet, { updateStrategy }, signal, annotations);
+    return true;
+  }
+
+  const atRisk = pods.filter(({ ordinal }) => ordinal >= target && ordinal < size).map((pod) => pod.name);
+  const exposed = livePods.find((pod) => atRisk.includes(pod.metadata.name) && !isSheltered(pod));
+  if (exposed === undefined || liveRecord === undefined) {
+    return false;
+  }
+  const { name: record, uid } = liveRecord.metadata;
+  await setOwners(
+    context,
+    exposed,
+    [{ apiVersion: 'v1', kind: CONFIG_MAP.kind, name: record, uid, controller: true }],
+    signal,
+  );
+  return true;
+}
+
+/**
+ * Gives the StatefulSet the size that its members need, and then its Pods. `isApplied` is set right after the rollback.
+ * Later, a smaller size can be the step of a scale-down.
+ */
+export async function returnPods(
+  context: ChartContext,
+  { liveSet, livePods }: ObservedRelease,
+  isApplied: boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { size = 0 } = readRollbackHold(liveSet) ?? {};
+  const sheltered = livePods.find(isSheltered);
+  if (
+    liveSet !== undefined &&
+    (liveSet.spec?.replicas ?? 0) < size &&
+    (sheltered !== undefined || isApplied)
+  ) {
+    await changeSet(context, liveSet, { replicas: size }, signal);
+    return true;
+  }
+  if (sheltered !== undefined) {
+    await setOwners(context, sheltered, [], signal);
+  }
+  return sheltered !== undefined;
+}
+
+/**
+ * Lets Kubernetes replace the Pods again, once the StatefulSet has a template that they can follow. Only a setup Job
+ * knows that, because Helm can fail after a hook.
+ */
+export async function endHold(
+  context: ChartContext,
+  { liveSet }: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const hold = readRollbackHold(liveSet);
+  // The Job of the served revision can still run between the hook and the rollback.
+  const isBeforeRollback =
+    hold?.served.setupJob === context.config.setupJob && hold.generation === liveSet?.metadata.generation;
+  if (liveSet === undefined || hold === undefined || isBeforeRollback) {
+    return false;
+  }
+  const { [HOLD_ANNOTATION]: _, ...annotations } = liveSet.metadata.annotations ?? {};
+  await changeSet(context, liveSet, { updateStrategy: { type: 'RollingUpdate' } }, signal, annotations);
+  return true;
+}
+
+/** Prepares a hold for a change that the hook has accepted. */
+export async function acceptDuringHold(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { liveSet } = observed;
+  const { isInEffect: _, ...hold } = readRollbackHold(liveSet) ?? { isInEffect: false, setupJobs: [] };
+  // Without Pods, Kubernetes forgets the template that has served, so the partition would select the wrong one.
+  if (liveSet?.spec?.replicas === 0) {
+    return endHold(context, observed, signal);
+  }
+  const setupJobs = hold.setupJobs.filter((job) => job !== context.config.setupJob);
+  if (liveSet === undefined || setupJobs.length === hold.setupJobs.length) {
+    return false;
+  }
+  const text = JSON.stringify({ ...hold, setupJobs });
+  await changeSet(context, liveSet, {}, signal, { ...liveSet.metadata.annotations, [HOLD_ANNOTATION]: text });
+  return true;
+}
+
+function isSheltered({ metadata }: LiveObject<Pod>): boolean {
+  return (
+    metadata.ownerReferences?.some(({ kind, controller }) => kind === CONFIG_MAP.kind && controller) === true
+  );
+}
+
+async function setOwners(
+  { api }: ChartContext,
+  pod: LiveObject<Pod>,
+  ownerReferences: KubeMetadata['ownerReferences'],
+  signal: AbortSignal,
+): Promise<void> {
+  const metadata: KubeMetadata = { ...pod.metadata, ownerReferences };
+  valueOrRetry(`Pod ${metadata.name}`, await api.update(POD, { ...pod, metadata }, signal));
+}
