@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:275883091a66d406455fd278f3f7361387ab8f4b10138457f1b774fcfaf4bba8
+# Sources: sha256:19478b74c30bcb28b1e869731dfc23059ed92c3318afa34807ae31c3f11f27c7
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -296,7 +296,7 @@ spec:
     - name: isRestore
       expression: request.kind.kind == 'EtcdRestore' && oldObject == null
     - name: isReplace
-      expression: has(object.spec.restoreType) && object.spec.restoreType == 'Replace'
+      expression: has(object.spec.restoreType) && object.spec.restoreType != 'New'
     - name: isRun
       expression: oldObject == null && !has(object.spec.schedule) && has(object.metadata.annotations) &&
         'etcd.etcd.io/job' in object.metadata.annotations &&
@@ -316,7 +316,8 @@ spec:
     - expression: "!variables.isRestore || !variables.isReplace ||
         authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec\
         .clusterName).check('patch').allowed()"
-      message: a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster
+      message: a restore of type Replace or Keys changes an EtcdCluster, so you need the permission to patch that
+        EtcdCluster
       reason: Forbidden
     - expression: "!variables.isRestore || !has(object.spec.restoreSecrets) || !object.spec.restoreSecrets ||
         (has(object.spec.dryRun) && object.spec.dryRun) ||

@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:275883091a66d406455fd278f3f7361387ab8f4b10138457f1b774fcfaf4bba8
+# Sources: sha256:19478b74c30bcb28b1e869731dfc23059ed92c3318afa34807ae31c3f11f27c7
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { thenEndJob } from './chart/end-job.ts';
 import { runChartDefrag } from './chart/run-defrag.ts';
 import { runPrepare } from './chart/run-prepare.ts';
+import { runChartRestoreKeys } from './chart/run-restore-keys.ts';
 import { runSetup } from './chart/run-setup.ts';
 import { runChartBackup } from './chart/take-backup.ts';
 import { runBackupJob } from './jobs/backup/run-backup-job.ts';
@@ -17,6 +18,8 @@ import { runStoreCheck } from './jobs/job-runtime/report-stored-backups.ts';
 import { runSourceCheck } from './jobs/migration/run-source-check.ts';
 import { receiveUpload } from './jobs/restore/prepare-data-to-serve.ts';
 import { runRestoreJob } from './jobs/restore/run-restore-job.ts';
+import { runRestoreKeysJob } from './jobs/restore-keys/run-restore-keys-job.ts';
+import { runUsage } from './jobs/usage/run-usage.ts';
 import { runRestoreTest } from './jobs/verify/run-restore-test.ts';
 import { PERMANENT_EXIT_CODE } from './resources/backup/job-pod.ts';
 import { errorCode, errorText } from './runtime/error-text.ts';
@@ -35,9 +38,12 @@ const TASKS = {
   check: runStoreCheck,
   drill: runRestoreTest,
   defrag: runDefrag,
+  usage: runUsage,
+  'restore-keys': runRestoreKeysJob,
   'chart-prepare': thenEndJob(runPrepare),
   'chart-setup': thenEndJob(runSetup),
   'chart-backup': thenEndJob(runChartBackup),
+  'chart-restore-keys': thenEndJob(runChartRestoreKeys),
   'chart-defrag': thenEndJob(runChartDefrag),
 };
 

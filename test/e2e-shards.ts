@@ -184,6 +184,12 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     ['exclusive/campaign-chart'],
     PLAIN,
   ),
+  e2eShard(
+    'e2e-incidents',
+    'usage, the restore of a prefix, and replace, with a kube-apiserver as the client',
+    ['exclusive/incident-commands'],
+    PLAIN,
+  ),
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',

@@ -49,7 +49,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [e2e-lifecycle, e2e-data, e2e-backups, e2e-restores, e2e-histories, e2e-restore-kills, e2e-configuration, e2e-chart, e2e-chart-faults, e2e-chart-helm-3, e2e-chart-faults-helm-3, e2e-chart-gitops, e2e-renewed-ca, e2e-damage, e2e-loads, e2e-outages, e2e-maintenance, e2e-plain, e2e-migration, e2e-migration-kills, e2e-migration-faults, e2e-imports]
+        shard: [e2e-lifecycle, e2e-data, e2e-backups, e2e-restores, e2e-histories, e2e-restore-kills, e2e-configuration, e2e-chart, e2e-chart-faults, e2e-chart-helm-3, e2e-chart-faults-helm-3, e2e-chart-gitops, e2e-renewed-ca, e2e-incidents, e2e-damage, e2e-loads, e2e-outages, e2e-maintenance, e2e-plain, e2e-migration, e2e-migration-kills, e2e-migration-faults, e2e-imports]
     env:
       QUORATE_E2E_ARTEFACTS: /tmp/e2e-artifacts
     steps:

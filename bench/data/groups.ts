@@ -20,6 +20,7 @@ import {
 } from './measure-backup.ts';
 import { restoreAndServe, restoreWithEtcdutl } from './measure-restore.ts';
 import { measureSegments } from './measure-segments.ts';
+import { measureUsageGroup } from './measure-usage.ts';
 
 /** The groups, in the order in which they are measured. */
 export const DATA_GROUPS = {
@@ -30,6 +31,7 @@ export const DATA_GROUPS = {
   lag: measureLagGroup,
   churn: measureChurnGroup,
   age: measureAgeGroup,
+  usage: measureUsageGroup,
 };
 
 /** The duration of each write rate measurement, the number of change segments to restore, and the age of a store. */

@@ -14,6 +14,7 @@ import { runContinuousBackupLoop } from '../../src/jobs/continuous-backup/contin
 import { buildFromRestorePoint } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { pruneBackups } from '../../src/jobs/retention/prune-backups.ts';
+import { measureCluster } from '../../src/jobs/usage/run-usage.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { parseKibibytes } from '../harness/process-usage.ts';
 
@@ -33,6 +34,7 @@ export type JobConfig = { readonly store: StoreSettings } & (
       readonly quotaBytes?: number;
     }
   | { readonly work: 'prune' | 'list' }
+  | { readonly work: 'usage'; readonly clientUrls: readonly string[]; readonly file: string }
   | { readonly work: 'upload' | 'download'; readonly file: string; readonly name: string }
   | {
       readonly work: 'restore';
@@ -151,6 +153,11 @@ export async function run(config: JobConfig): Promise<void> {
     }
   } else if (config.work === 'list') {
     summarizeStoredBackups((await readCatalog(store, '', NEVER)).histories);
+  } else if (config.work === 'usage') {
+    const { clientUrls, file } = config;
+    const apis = openBackupApis();
+    await measureCluster({ ...apis, clientUrls }, file, { depth: 3, separator: 0x2f }, () => {}, NEVER);
+    apis.close();
   } else if (config.work === 'upload') {
     await store.write(config.name, createReadStream(config.file), NEVER);
   } else if (config.work === 'download') {

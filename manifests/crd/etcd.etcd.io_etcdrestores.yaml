@@ -425,7 +425,7 @@ spec:
                 clusterID:
                   description: "Replaces the data only if `status.clusterID` of the EtcdCluster has this value. Every restore
                     changes the cluster ID, so set this field in manifests that you keep in Git. Requires
-                    `restoreType: Replace`."
+                    `restoreType: Replace` or `Keys`."
                   type: string
                   pattern: ^[0-9a-fA-F]{1,16}$
                   maxLength: 16
@@ -435,12 +435,40 @@ spec:
                     Requires `restoreType: Replace`. When absent: false."
                   type: boolean
                 restoreType:
-                  description: "`New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster."
+                  description: "`New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster.
+                    `Keys` restores the keys with one prefix while the cluster serves."
                   type: string
                   enum:
                     - Replace
                     - New
+                    - Keys
                   default: New
+                keys:
+                  description: "The keys that `restoreType: Keys` restores."
+                  type: object
+                  required:
+                    - prefix
+                  properties:
+                    prefix:
+                      description: The prefix of the keys.
+                      type: string
+                      minLength: 1
+                      maxLength: 1024
+                    overwrite:
+                      description: "Also overwrites the keys whose values differ from the backup. The cluster is backed up first.
+                        When absent: false."
+                      type: boolean
+                    delete:
+                      description: "Also deletes the keys that the backup does not have. The cluster is backed up first. When
+                        absent: false."
+                      type: boolean
+                    unchangedSince:
+                      description: Leaves a key alone if a client has written it after this revision of the cluster. `overwrite` and
+                        `delete` require this field, so that a repeated restore cannot undo later writes. A
+                        dry run reports it as `status.keys.revision`.
+                      type: integer
+                      format: int64
+                      minimum: 1
                 clusterTemplate:
                   description: "The spec of the cluster that `restoreType: New` creates. When absent: the spec that is stored
                     with the backup, or else the default of every field."
@@ -2137,7 +2165,8 @@ spec:
                 dryRun:
                   description: "If true, the restore only prepares the data and runs all checks. With `restoreType: Replace`, it
                     reports which writes would be lost. With `restoreType: New`, it is a rehearsal: it creates
-                    no cluster, and sets `status.rehearsal`."
+                    no cluster, and sets `status.rehearsal`. With `restoreType: Keys`, it only compares the
+                    keys, and sets `status.keys`."
                   type: boolean
                   default: false
                 schedule:
@@ -2305,10 +2334,22 @@ spec:
                     (!has(self.restoreType) || self.restoreType == 'New'))"
                   message: "schedule and maxDataAge apply only to a rehearsal: remove them, or set dryRun to true and use
                     restoreType New"
-                - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
-                    'Replace')"
+                - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || !(!has(self.restoreType) || self.restoreType
+                    == 'New')"
                   message: "clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType
                     Replace"
+                - rule: has(self.keys) == (has(self.restoreType) && self.restoreType == 'Keys')
+                  message: "keys and restoreType Keys require each other, so that a prefix is never ignored: set both, or
+                    neither"
+                - rule: "!has(self.keys) || !(has(self.upload) || has(self.requireQuorumLoss) || (has(self.takeOver) &&
+                    self.takeOver))"
+                  message: "a restore of keys reads a backup store, and the cluster keeps serving: remove upload,
+                    requireQuorumLoss and takeOver"
+                - rule: "!has(self.keys) || has(self.keys.unchangedSince) || (has(self.dryRun) && self.dryRun) ||
+                    !((has(self.keys.overwrite) && self.keys.overwrite) || (has(self.keys.delete) &&
+                    self.keys.delete))"
+                  message: "keys.overwrite and keys.delete require keys.unchangedSince, so that later writes of clients are
+                    kept: set it to status.keys.revision of a dry run"
                 - rule: (!has(self.dataDir) || self.dataDir == '') && (!has(self.walDir) || self.walDir == '')
                   message: "dataDir and walDir are not supported, because the agent chooses the directories on the volume:
                     remove them"
@@ -2412,6 +2453,104 @@ spec:
                         real restore also has to start the first member."
                       type: integer
                       format: int64
+                keys:
+                  description: "The result of `restoreType: Keys`."
+                  type: object
+                  required:
+                    - revision
+                    - missing
+                    - changed
+                    - new
+                    - unchanged
+                    - created
+                    - overwritten
+                    - deleted
+                    - skipped
+                  properties:
+                    revision:
+                      description: The revision of the cluster that was compared with the backup.
+                      type: integer
+                      format: int64
+                    missing:
+                      description: The keys that only the backup has.
+                      type: object
+                      required:
+                        - count
+                        - examples
+                      properties:
+                        count:
+                          description: The number of keys.
+                          type: integer
+                          format: int64
+                        examples:
+                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          type: array
+                          items:
+                            type: string
+                          x-kubernetes-list-type: atomic
+                    changed:
+                      description: The keys that have another value in the cluster.
+                      type: object
+                      required:
+                        - count
+                        - examples
+                      properties:
+                        count:
+                          description: The number of keys.
+                          type: integer
+                          format: int64
+                        examples:
+                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          type: array
+                          items:
+                            type: string
+                          x-kubernetes-list-type: atomic
+                    new:
+                      description: The keys that only the cluster has.
+                      type: object
+                      required:
+                        - count
+                        - examples
+                      properties:
+                        count:
+                          description: The number of keys.
+                          type: integer
+                          format: int64
+                        examples:
+                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          type: array
+                          items:
+                            type: string
+                          x-kubernetes-list-type: atomic
+                    unchanged:
+                      description: The number of keys that have the same value as in the backup.
+                      type: number
+                    created:
+                      description: The number of missing keys that were re-created, or that would be in a dry run.
+                      type: number
+                    overwritten:
+                      description: The number of changed keys that were overwritten, or that would be in a dry run.
+                      type: number
+                    deleted:
+                      description: The number of new keys that were deleted, or that would be in a dry run.
+                      type: number
+                    skipped:
+                      description: The keys that were left alone.
+                      type: object
+                      required:
+                        - leased
+                        - modified
+                        - tooLarge
+                      properties:
+                        leased:
+                          description: Keys with a lease, in the backup or in the cluster. Only their owners can renew them.
+                          type: number
+                        modified:
+                          description: Keys that a client has written since the comparison.
+                          type: number
+                        tooLarge:
+                          description: Keys whose write would exceed the request size limit of etcd.
+                          type: number
                 job:
                   description: The last report of the restore Job.
                   type: object

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:275883091a66d406455fd278f3f7361387ab8f4b10138457f1b774fcfaf4bba8
+# Sources: sha256:19478b74c30bcb28b1e869731dfc23059ed92c3318afa34807ae31c3f11f27c7
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

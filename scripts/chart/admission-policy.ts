@@ -117,7 +117,7 @@ export function authorsPolicy(): PolicySpec {
       { name: 'isRestore', expression: "request.kind.kind == 'EtcdRestore' && oldObject == null" },
       {
         name: 'isReplace',
-        expression: "has(object.spec.restoreType) && object.spec.restoreType == 'Replace'",
+        expression: "has(object.spec.restoreType) && object.spec.restoreType != 'New'",
       },
       // A schedule's Job records each run as an EtcdBackup. The operator does not start a backup for such a record.
       // Only the Jobs may write a status, so that permission identifies them.
@@ -134,7 +134,7 @@ export function authorsPolicy(): PolicySpec {
       ),
       forbidden(
         `!variables.isRestore || !variables.isReplace || ${mayPatch}`,
-        'a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster',
+        'a restore of type Replace or Keys changes an EtcdCluster, so you need the permission to patch that EtcdCluster',
       ),
       forbidden(
         `!variables.isRestore || !has(object.spec.restoreSecrets) || !object.spec.restoreSecrets || (has(object.spec.dryRun) && object.spec.dryRun) || ${mayCreate('secrets')}`,

@@ -146,6 +146,8 @@ function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobS
   return {
     plain: unattended(plain),
     restore: unattended(restore),
+    // The temporary Pods of the plugin need no access to Kubernetes.
+    tool: unattended({ ...plain, defaultResources: RESTORE_RESOURCES, volumes: restore.volumes.slice(1) }),
     // With Helm's default timeout, the hook of a failed upgrade cannot start later.
     prepare: { ...selfEnding(plain), activeDeadlineSeconds: 300 },
   };

@@ -9,6 +9,7 @@ import {
   CHART_FORMAT_1_COMMIT,
   ensureEarlierRelease,
   FORMAT_1_COMMIT,
+  LAST_RELEASE_COMMIT,
   RESTORE_FORMAT_1_COMMIT,
   releaseToolName,
   whyNotBuilt,
@@ -47,11 +48,8 @@ const root = join(import.meta.dirname, '..', '..');
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,integration/stored-cluster.test.ts,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
-  goTool(
-    HELM,
-    'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts,e2e/{cached-dns,chart-release,damaged-data,exclusive/dead-node}.test.ts}',
-  ),
-  goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
+  goTool(HELM, 'test/{integration/*,e2e/*,e2e/!(unit)/*}'),
+  goTool(HELM_3, 'test/e2e/**/{chart-*,campaign-chart.test.ts}'),
   ...[FLUX_HELM_CONTROLLER, FLUX_SOURCE_CONTROLLER].map((tool) => ({
     name: tool.name,
     files: 'test/e2e/exclusive/chart-flux.test.ts',
@@ -59,7 +57,7 @@ const TOOLS: readonly TestTool[] = [
   })),
   {
     name: CERT_MANAGER.name,
-    files: 'test/e2e/exclusive/chart-cert-manager.test.ts',
+    files: 'test/e2e/**/chart-{cert-manager,renewed-ca}.test.ts',
     ensure: () => ensureOwnGoTool(CERT_MANAGER),
   },
   goTool(
@@ -82,13 +80,12 @@ const TOOLS: readonly TestTool[] = [
   { name: 'seaweedfs', files: 'test/contract/seaweedfs.test.ts', ensure: ensureSeaweedFs },
   {
     name: LINEARIZABILITY.name,
-    files:
-      'test/{scenario/{histories.test.ts,histories/*,power-cuts.test.ts},e2e/exclusive/campaign.test.ts}',
+    files: 'test/{scenario/{histories.test.ts,histories/*,power-cuts.test.ts},e2e/exclusive/campaign*}',
     ensure: () => ensureOwnGoTool(LINEARIZABILITY),
   },
   {
     name: 'kubernetes',
-    files: 'test/{integration/*,e2e/applications/*}',
+    files: 'test/{integration/*,e2e/applications/*,e2e/exclusive/{incident-commands,site-loss}.test.ts}',
     ensure: () => run(process.execPath, ['scripts/tools/ensure-kubernetes.ts']),
   },
   {
@@ -98,7 +95,11 @@ const TOOLS: readonly TestTool[] = [
   },
   earlierRelease(FORMAT_1_COMMIT, 'test/e2e/exclusive/earlier-release.test.ts'),
   earlierRelease(RESTORE_FORMAT_1_COMMIT, 'test/e2e/exclusive/format-1-restores.test.ts'),
-  earlierRelease(CHART_FORMAT_1_COMMIT, 'test/e2e/exclusive/{chart-incidents,migration-upgrades}.test.ts'),
+  earlierRelease(CHART_FORMAT_1_COMMIT, 'test/e2e/**/{chart-incidents,migration-upgrades}.test.ts'),
+  earlierRelease(
+    LAST_RELEASE_COMMIT,
+    'test/e2e/**/{chart-switch-keeps,incident-commands,last-release}.test.ts',
+  ),
 ];
 
 /**

@@ -7,7 +7,7 @@ import type { JobSpec, KubeMetadata } from '../adapters/kube/kubernetes-models.t
 import { POD } from '../adapters/kube/resource-type.ts';
 import type { Annotations } from '../api/types/kubernetes.ts';
 import { isPermanent } from '../jobs/job-runtime/job-errors.ts';
-import type { JobEnvironment } from '../jobs/job-runtime/status-writer.ts';
+import { type JobEnvironment, openJobApi } from '../jobs/job-runtime/status-writer.ts';
 import { JOB_FAILURE_ANNOTATION } from '../resources/chart-annotation.ts';
 import { JOB } from '../resources/kubernetes-resource-kinds.ts';
 import { pause } from '../runtime/abort-signals.ts';
@@ -48,15 +48,40 @@ export function thenEndJob(task: Task): Task {
   };
 }
 
-async function endJob(
-  context: Pick<ChartContext, 'api' | 'config' | 'environment'>,
-  failure: TaskFailure,
+type OwnJobContext = Pick<ChartContext, 'api' | 'config' | 'environment'>;
+
+async function findOwnJob(context: OwnJobContext, signal: AbortSignal) {
+  const podName = context.environment[POD_NAME_VARIABLE];
+  const pod = podName === undefined ? undefined : await readObject(context, POD, podName, signal);
+  return { pod, job: pod?.metadata.ownerReferences?.find(({ kind }) => kind === JOB.kind) };
+}
+
+/** Uses its own field manager, because the patches that end the Job would remove the annotation. */
+export async function annotateOwnJob(
+  context: OwnJobContext,
+  key: string,
+  value: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const { api, config, environment } = context;
-  const podName = environment[POD_NAME_VARIABLE];
-  const pod = podName === undefined ? undefined : await readObject(context, POD, podName, signal);
-  const job = pod?.metadata.ownerReferences?.find(({ kind }) => kind === JOB.kind);
+  const { job } = await findOwnJob(context, signal);
+  if (job !== undefined) {
+    await using connection = openJobApi(context.environment);
+    const metadata = {
+      namespace: context.config.namespace,
+      name: job.name,
+      uid: job.uid,
+      annotations: { [key]: value },
+    };
+    mustSucceed(
+      `annotate Job ${job.name}`,
+      await connection.apiOf('quorate-report').apply(JOB, { metadata }, signal),
+    );
+  }
+}
+
+async function endJob(context: OwnJobContext, failure: TaskFailure, signal: AbortSignal): Promise<void> {
+  const { api, config } = context;
+  const { pod, job } = await findOwnJob(context, signal);
   if (pod === undefined || job === undefined) {
     return;
   }

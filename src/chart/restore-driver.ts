@@ -28,6 +28,7 @@ import {
 import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
 import {
   type RestoreJobTarget,
+  type RestoreProgress,
   restoreInputsOf,
   survivorPickOf,
 } from '../resources/restore/restore-job-inputs.ts';
@@ -301,10 +302,12 @@ type RestoredRelease = {
   readonly clusterUid: string | undefined;
 };
 
-function jobConfigOf(
+type Selected = RestoreValues & { readonly revision?: number | undefined };
+
+export function jobConfigOf(
   config: ChartConfig,
-  restore: RestoreValues,
-  active: Transaction,
+  restore: Selected,
+  active: RestoreProgress,
   { maxLearners, address, clusterUid }: RestoredRelease,
 ): RestoreJobConfig {
   const { name, namespace, backup, security, volumeSize } = config;
@@ -333,7 +336,7 @@ function jobConfigOf(
 
 function pickOf(
   config: ChartConfig,
-  { path, time, history }: RestoreValues,
+  { path, time, history, revision }: Selected,
   clusterUid: string | undefined,
 ): BackupPick {
   const selected = history === '' ? {} : { history };
@@ -348,5 +351,6 @@ function pickOf(
     ...selected,
     ...(folder === own ? { schedule: config.name, ...(clusterUid && { clusterUid }) } : {}),
     ...(time === '' ? {} : { untilMs: Date.parse(time) }),
+    ...(revision === undefined ? {} : { untilRevision: revision }),
   };
 }

@@ -8,6 +8,8 @@ const REHEARSAL: EtcdRestoreSpec = { ...PLAIN, dryRun: true };
 const clusterName = 'demo';
 const UPLOADED: EtcdRestoreSpec = { clusterName, upload: { sha256: 'a'.repeat(64), bytes: 20_512 } };
 
+const KEYS = { ...PLAIN, restoreType: 'Keys', keys: { prefix: '/app/' } } as const;
+
 export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
   ...namesOf('name-is-short', PLAIN, { invalid: ['n'.repeat(53)], valid: ['n'.repeat(52)] }),
   ...casesOf<EtcdRestoreSpec>('one-backup', {
@@ -97,6 +99,32 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
   ...casesOf<EtcdRestoreSpec>('takeover-of-a-backup', {
     invalid: [{ ...UPLOADED, takeOver: true }],
     valid: [{ ...PLAIN, restoreType: 'Replace', takeOver: true }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('keys-and-their-type', {
+    invalid: [
+      { ...KEYS, restoreType: 'Replace' },
+      { ...KEYS, restoreType: 'New' },
+      { ...PLAIN, restoreType: 'Keys' },
+    ],
+    valid: [KEYS, { ...KEYS, clusterID: 'abc' }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('options-of-keys', {
+    invalid: [
+      { ...KEYS, takeOver: true },
+      { ...KEYS, requireQuorumLoss: true },
+      { ...UPLOADED, restoreType: 'Keys', keys: KEYS.keys },
+    ],
+    valid: [{ ...KEYS, takeOver: false }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('keys-are-unchanged-since', {
+    invalid: [
+      { ...KEYS, keys: { prefix: '/', overwrite: true } },
+      { ...KEYS, keys: { prefix: '/', delete: true } },
+    ],
+    valid: [
+      { ...KEYS, keys: { prefix: '/', delete: true, unchangedSince: 7 } },
+      { ...KEYS, keys: { prefix: '/', delete: true }, dryRun: true },
+    ],
   }),
   ...cronCases<EtcdRestoreSpec>('rehearsal', (schedule) => ({ ...REHEARSAL, schedule })),
   ...casesOf<EtcdRestoreSpec>('max-data-age-is-a-time-span', {

@@ -34,7 +34,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   '': ['agent', 'operator', 'jobs', 'chart', 'resources', 'runtime', 'runtime/cli'],
 
   'agent/decide': ['model'],
-  'agent/chart': [...BASE, 'resources', 'cluster', ...adapters('etcd', 'kube', 'pki')],
+  'agent/chart': [...BASE, 'api', 'resources', 'cluster', ...adapters('etcd', 'kube', 'pki')],
   agent: [
     ...BASE,
     'agent/decide',

@@ -25,9 +25,15 @@ export const PLATFORM_FAULTS = [
 
 export type Fault = (typeof MEMBER_FAULTS | typeof PLATFORM_FAULTS)[number];
 
+/** The commands of the plugin that change a cluster. `member` is an ordinal, modulo the number of Pods. */
+export type Command =
+  | { readonly kind: 'restoreKeys' }
+  | { readonly kind: 'replace'; readonly member: number };
+
 export type Operation =
   | CommitStep
   | { readonly kind: 'pause' | 'resume' | 'backup' | 'restore' | 'changePassword' | 'rotateCa' }
+  | Command
   /** `member` is an ordinal, modulo the number of Pods. */
   | { readonly kind: 'fault'; readonly fault: Fault; readonly member: number; readonly forMs: number };
 
@@ -118,6 +124,7 @@ function drawMove(random: Prng, head: Commit): readonly Step[] {
         { kind: 'resume', afterMs: random.below(150_000) },
       ],
     ],
+    [8, () => [soon(drawCommand(random))]],
     [12, () => [soon(drawFault(random))]],
     // The fault must be too recent for any report to show it.
     [
@@ -138,6 +145,10 @@ function drawEdit(random: Prng, spec: AnyModel): CommitStep {
   }
   const defects = ['request', 'request', ...Object.keys(DEFECTS)] as Defect[];
   return { kind: 'edit', fields, ...(random.chance(0.3) && { defect: random.pick(defects) }) };
+}
+
+export function drawCommand(random: Prng): Command {
+  return random.chance(0.4) ? { kind: 'restoreKeys' } : { kind: 'replace', member: random.below(5) };
 }
 
 export function drawFault(

@@ -1,7 +1,14 @@
 /** Draws the life of one release of the etcd chart from a seed. The chart is a dependency of an application's chart. */
 
 import { createPrng, type Prng } from '../simulation/prng.ts';
-import { drawFault, type Fault, type Operation, pickWeighted } from './draw-campaign.ts';
+import {
+  type Command,
+  drawCommand,
+  drawFault,
+  type Fault,
+  type Operation,
+  pickWeighted,
+} from './draw-campaign.ts';
 import { type Fields, VERSIONS } from './field-generators.ts';
 
 /** The etcd versions as the value `version` spells them. */
@@ -18,6 +25,7 @@ export type Upgrade = {
 
 export type ChartStep = (
   | Upgrade
+  | Command
   | Extract<Operation, { readonly kind: 'fault' }>
   /** Returns to the revision that is `back` revisions before the last one. */
   | { readonly kind: 'rollback'; readonly back: number }
@@ -86,6 +94,7 @@ function drawMove(random: Prng): readonly ChartStep[] {
     [4, () => [upgrade(), rollback(1)]],
     [2, () => [rollback(random.between(1, 4))]],
     [2, () => [{ kind: 'backup', afterMs: afterMs() }]],
+    [3, () => [{ ...drawCommand(random), afterMs: afterMs() }]],
     [4, () => [{ ...drawFault(random, FAULTS), afterMs: afterMs() }]],
   ])();
 }

@@ -104,6 +104,10 @@ export class CampaignRun {
         await this.#target.restore(`restore-${index}`, names[index % (names.length + 1)] ?? FIRST_BACKUP);
         return true;
       }
+      case 'replace':
+      case 'restoreKeys':
+        this.#round.hasLostPod ||= step.kind === 'replace';
+        return (await this.#target.start?.(step, this.#now.members)) ?? false;
       case 'fault':
         return this.#inject(step);
       default:

@@ -1,7 +1,7 @@
 /** What a campaign needs from the platform that it runs on. All facts come from Kubernetes or from etcd. */
 
 import type { AnyModel } from '../support/any-object.ts';
-import type { Fault } from './draw-campaign.ts';
+import type { Command, Fault } from './draw-campaign.ts';
 
 /** A member Pod, and the result of probing its etcd. A field is undefined if etcd did not respond. */
 export type Member = {
@@ -40,6 +40,8 @@ export type Target = {
   restore(name: string, backup: string): Promise<void>;
   /** Returns false if the platform cannot do this. */
   perform(kind: 'changePassword' | 'rotateCa'): Promise<boolean>;
+  /** Starts a command of the plugin, whose result `verify` checks. Returns false if the command has changed nothing. */
+  start?(command: Command, members: readonly Member[]): Promise<boolean>;
   /** Resolves when the fault has begun, with the function that ends it. Returns undefined if it cannot begin now. */
   inject(fault: Fault, victims: readonly Member[], forMs: number): Promise<(() => Promise<void>) | undefined>;
   /** Runs a command that the status has printed. */

@@ -71,6 +71,14 @@ export function isAlreadyCompacted(text: string): boolean {
   return text.includes('required revision has been compacted');
 }
 
+/** Returns why etcd has rejected a write that a retry cannot help. */
+export function writeRefusalIn(text: string): 'too-large' | 'no-space' | undefined {
+  if (/request is too large|received message larger than max/.test(text)) {
+    return 'too-large';
+  }
+  return text.includes('database space exceeded') ? 'no-space' : undefined;
+}
+
 /**
  * Returns the cause in the error message of a failed call, without gRPC's codes, timestamps and durations. Returns
  * undefined if the call only timed out or was aborted.

@@ -1,3 +1,5 @@
+import type { ClientKeysApi } from './client-keys-api.ts';
+import { createEtcd3ClientKeysApi } from './etcd3-client-keys-api.ts';
 import type { Etcd3Clients } from './etcd3-clients.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from './etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from './etcd3-maintenance-api.ts';
@@ -13,6 +15,7 @@ type BackupApis = {
   readonly maintenance: MaintenanceApi;
   readonly snapshots: SnapshotApi;
   readonly changes: ChangesApi;
+  readonly keys: ClientKeysApi;
   readonly close: () => void;
 };
 
@@ -34,6 +37,7 @@ export function backupApisOf(clients: Etcd3Clients): BackupApis {
     maintenance,
     snapshots: createEtcd3SnapshotApi(clients, maintenance),
     changes: createEtcd3ChangesApi(clients),
+    keys: createEtcd3ClientKeysApi(clients),
     close: () => clients.close(),
   };
 }

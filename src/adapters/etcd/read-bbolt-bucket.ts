@@ -32,31 +32,48 @@ export async function readBoltBucket(path: string, bucket: string): Promise<Read
   return await readBucket(file, bucket, new Map());
 }
 
-/**
- * Calls `visit` for each entry of a top-level bucket of any size, in key order. Reads synchronously, which is ten times
- * as fast for single pages.
- * @throws Error if the file is not readable
- */
+/** Calls `visit` for each entry of a top-level bucket of any size, in key order. @throws Error if the file is not readable */
 export async function walkBoltBucket(
   path: string,
   bucket: string,
   visit: (key: Buffer, value: Buffer) => void,
   signal: AbortSignal,
 ): Promise<void> {
+  const visitLeaf = (leaf: Buffer): void => {
+    for (const [key, value] of entriesOf(leaf)) {
+      visit(key, value);
+    }
+  };
+  await walkBoltLeaves(path, bucket, visitLeaf, signal);
+}
+
+/**
+ * Calls `visit` for each leaf page of a top-level bucket, in key order, and returns the size of all pages that were read.
+ * Reads synchronously, which is ten times as fast for single pages.
+ * @throws Error if the file is not readable
+ */
+export async function walkBoltLeaves(
+  path: string,
+  bucket: string,
+  visit: (leaf: Buffer) => void | Promise<void>,
+  signal: AbortSignal,
+): Promise<number> {
   await using file = await open(path);
   const read = (position: number, length: number): Buffer => {
     const buffer = Buffer.allocUnsafe(length);
     return complete(buffer, readSync(file.fd, buffer, 0, length, position));
   };
+  const { size } = await file.stat();
+  const reader = { read, leftBytes: size };
+
   let leaves = 0;
-  for await (const entries of leavesOfBucket({ read, leftBytes: (await file.stat()).size }, bucket)) {
-    for (const [key, value] of entries) {
-      visit(key, value);
-    }
+  for await (const leaf of leavesOfBucket(reader, bucket)) {
+    await visit(leaf);
     if (++leaves % LEAVES_PER_TURN === 0) {
       await nextTurn(undefined, { signal });
     }
   }
+  return size - reader.leftBytes;
 }
 
 /** Replaces a value with one of the same length. Data pages have no checksum. @throws Error if there is no such value */
@@ -88,15 +105,15 @@ async function readBucket(
   const leaves = await Array.fromAsync(
     leavesOfBucket({ read, leftBytes: READ_BYTES_MAX, positions }, bucket),
   );
-  return new Map(leaves.flat().map(([key, value]) => [key.toString('latin1'), value]));
+  return new Map(leaves.flatMap(entriesOf).map(([key, value]) => [key.toString('latin1'), value]));
 }
 
-async function* leavesOfBucket(reader: Reader, bucket: string): AsyncGenerator<readonly Entry[]> {
+async function* leavesOfBucket(reader: Reader, bucket: string): AsyncGenerator<Buffer> {
   const first = parseMeta(await reader.read(0, META_BYTES));
   const second = parseMeta(await reader.read(first.pageBytes, META_BYTES));
   const { root, pageBytes } = second.transaction > first.transaction ? second : first;
   const buckets = await Array.fromAsync(leavesOf(reader, pageBytes, await readPage(reader, pageBytes, root)));
-  const [, value] = buckets.flat().find(([name]) => name.toString('latin1') === bucket) ?? [];
+  const [, value] = buckets.flatMap(entriesOf).find(([name]) => name.toString('latin1') === bucket) ?? [];
   if (value !== undefined) {
     // A small bucket is stored inline, and has the root page 0.
     const id = Number(value.readBigUInt64LE(0));
@@ -130,14 +147,10 @@ async function readPage(reader: Reader, pageBytes: number, id: number): Promise<
   return page;
 }
 
-async function* leavesOf(reader: Reader, pageBytes: number, page: Buffer): AsyncGenerator<readonly Entry[]> {
+async function* leavesOf(reader: Reader, pageBytes: number, page: Buffer): AsyncGenerator<Buffer> {
   const flags = page.readUInt16LE(8);
-  const elements = Array.from(
-    { length: page.readUInt16LE(10) },
-    (_, index) => PAGE_HEADER_BYTES + index * ELEMENT_BYTES,
-  );
   if (flags === BRANCH_PAGE) {
-    for (const at of elements) {
+    for (const at of elementsOf(page)) {
       yield* leavesOf(
         reader,
         pageBytes,
@@ -145,14 +158,25 @@ async function* leavesOf(reader: Reader, pageBytes: number, page: Buffer): Async
       );
     }
   } else if (flags === LEAF_PAGE) {
-    yield elements.map((at) => {
-      const keyAt = at + page.readUInt32LE(at + 4);
-      const valueAt = keyAt + page.readUInt32LE(at + 8);
-      return [page.subarray(keyAt, valueAt), page.subarray(valueAt, valueAt + page.readUInt32LE(at + 12))];
-    });
+    yield page;
   } else {
     throw new Error(`a bbolt page has the unexpected type ${flags}`);
   }
+}
+
+function elementsOf(page: Buffer): readonly number[] {
+  return Array.from(
+    { length: page.readUInt16LE(10) },
+    (_, index) => PAGE_HEADER_BYTES + index * ELEMENT_BYTES,
+  );
+}
+
+function entriesOf(leaf: Buffer): readonly Entry[] {
+  return elementsOf(leaf).map((at) => {
+    const keyAt = at + leaf.readUInt32LE(at + 4);
+    const valueAt = keyAt + leaf.readUInt32LE(at + 8);
+    return [leaf.subarray(keyAt, valueAt), leaf.subarray(valueAt, valueAt + leaf.readUInt32LE(at + 12))];
+  });
 }
 
 function complete(buffer: Buffer, bytesRead: number): Buffer {

@@ -197,12 +197,13 @@ function bodyOf(type: ResourceType, object: KubeObject): string {
 }
 
 function deleteOptions(options: RemoveOptions): string {
-  const { uid, resourceVersion, propagation } = options;
+  const { uid, resourceVersion, propagation, gracePeriodSeconds } = options;
   return JSON.stringify({
     apiVersion: 'v1',
     kind: 'DeleteOptions',
     preconditions: { uid, resourceVersion },
     propagationPolicy: propagation,
+    gracePeriodSeconds,
   } satisfies DeleteOptions);
 }
 

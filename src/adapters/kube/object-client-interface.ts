@@ -78,6 +78,8 @@ export type RemoveOptions = {
   readonly resourceVersion?: string | undefined;
   /** What happens to dependent objects (meta/v1 DeletionPropagation). The default depends on the type. */
   readonly propagation?: 'Background' | 'Foreground' | 'Orphan' | undefined;
+  /** With 0, a Pod is removed without waiting for its kubelet. */
+  readonly gracePeriodSeconds?: number | undefined;
 };
 
 export type ObjectWriter = {

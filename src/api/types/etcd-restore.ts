@@ -59,7 +59,7 @@ export interface EtcdRestoreSpec {
   readonly clusterName: ClusterName;
   /**
    * Replaces the data only if `status.clusterID` of the EtcdCluster has this value. Every restore changes the cluster
-   * ID, so set this field in manifests that you keep in Git. Requires `restoreType: Replace`.
+   * ID, so set this field in manifests that you keep in Git. Requires `restoreType: Replace` or `Keys`.
    * @pattern ^[0-9a-fA-F]{1,16}$
    * @maxLength 16
    */
@@ -71,10 +71,13 @@ export interface EtcdRestoreSpec {
    */
   readonly requireQuorumLoss?: boolean;
   /**
-   * `New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster.
+   * `New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster. `Keys` restores
+   * the keys with one prefix while the cluster serves.
    * @default "New"
    */
-  readonly restoreType?: 'Replace' | 'New';
+  readonly restoreType?: 'Replace' | 'New' | 'Keys';
+  /** The keys that `restoreType: Keys` restores. */
+  readonly keys?: RestoreKeys;
   /**
    * The spec of the cluster that `restoreType: New` creates.
    * @assumed the spec that is stored with the backup, or else the default of every field
@@ -136,6 +139,7 @@ export interface EtcdRestoreSpec {
   /**
    * If true, the restore only prepares the data and runs all checks. With `restoreType: Replace`, it reports which
    * writes would be lost. With `restoreType: New`, it is a rehearsal: it creates no cluster, and sets `status.rehearsal`.
+   * With `restoreType: Keys`, it only compares the keys, and sets `status.keys`.
    * @default false
    */
   readonly dryRun?: boolean;
@@ -171,6 +175,79 @@ export interface EtcdRestoreSpec {
    * @maxLength 1024
    */
   readonly walDir?: string;
+}
+
+/** The keys to restore into a cluster that keeps serving. By default, only missing keys are re-created. */
+export interface RestoreKeys {
+  /**
+   * The prefix of the keys.
+   * @minLength 1
+   * @maxLength 1024
+   */
+  readonly prefix: string;
+  /**
+   * Also overwrites the keys whose values differ from the backup. The cluster is backed up first.
+   * @assumed false
+   */
+  readonly overwrite?: boolean;
+  /**
+   * Also deletes the keys that the backup does not have. The cluster is backed up first.
+   * @assumed false
+   */
+  readonly delete?: boolean;
+  /**
+   * Leaves a key alone if a client has written it after this revision of the cluster. `overwrite` and `delete` require
+   * this field, so that a repeated restore cannot undo later writes. A dry run reports it as `status.keys.revision`.
+   * @format int64
+   * @minimum 1
+   */
+  readonly unchangedSince?: number;
+}
+
+/** The keys with one kind of difference. */
+export interface KeyDifference {
+  /**
+   * The number of keys.
+   * @format int64
+   */
+  readonly count: number;
+  /** The first few keys, without their values. Bytes that are not printable are escaped. */
+  readonly examples: readonly string[];
+}
+
+/** The numbers of keys that a restore has left alone, although they differ from the backup. */
+export interface SkippedKeys {
+  /** Keys with a lease, in the backup or in the cluster. Only their owners can renew them. */
+  readonly leased: number;
+  /** Keys that a client has written since the comparison. */
+  readonly modified: number;
+  /** Keys whose write would exceed the request size limit of etcd. */
+  readonly tooLarge: number;
+}
+
+/** What a restore of keys has found and changed. If the Job was retried, the numbers are those of its last attempt. */
+export interface KeysResult {
+  /**
+   * The revision of the cluster that was compared with the backup.
+   * @format int64
+   */
+  readonly revision: number;
+  /** The keys that only the backup has. */
+  readonly missing: KeyDifference;
+  /** The keys that have another value in the cluster. */
+  readonly changed: KeyDifference;
+  /** The keys that only the cluster has. */
+  readonly new: KeyDifference;
+  /** The number of keys that have the same value as in the backup. */
+  readonly unchanged: number;
+  /** The number of missing keys that were re-created, or that would be in a dry run. */
+  readonly created: number;
+  /** The number of changed keys that were overwritten, or that would be in a dry run. */
+  readonly overwritten: number;
+  /** The number of new keys that were deleted, or that would be in a dry run. */
+  readonly deleted: number;
+  /** The keys that were left alone. */
+  readonly skipped: SkippedKeys;
 }
 
 /** The storage location of a backup that has no EtcdBackup object. */
@@ -337,6 +414,8 @@ export interface EtcdRestoreStatus {
   readonly backup?: InspectedBackup;
   /** The measurements of a rehearsal. With `schedule`, they are from the last run that restored the data. */
   readonly rehearsal?: RehearsalResult;
+  /** The result of `restoreType: Keys`. */
+  readonly keys?: KeysResult;
   /** The last report of the restore Job. */
   readonly job?: RestoreJobReport;
   /**

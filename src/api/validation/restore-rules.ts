@@ -16,7 +16,11 @@ const celIsTrue = (field: string): string => `(has(self.${field}) && self.${fiel
 
 /** Returns whether a restore is a dry run into a new cluster, which involves no EtcdCluster at all. */
 export function isRehearsal({ dryRun, restoreType }: EtcdRestoreSpec): boolean {
-  return dryRun === true && restoreType !== 'Replace';
+  return dryRun === true && isNew({ restoreType });
+}
+
+function isNew({ restoreType = 'New' }: { readonly restoreType?: string | undefined }): boolean {
+  return restoreType === 'New';
 }
 
 export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
@@ -72,7 +76,7 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     name: 'template-of-a-new-cluster',
     field: 'spec',
     cel: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'",
-    isSatisfied: ({ spec }) => spec.clusterTemplate === undefined || spec.restoreType !== 'Replace',
+    isSatisfied: ({ spec }) => spec.clusterTemplate === undefined || isNew(spec),
     message:
       'clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing cluster: remove clusterTemplate, or use restoreType New',
   },
@@ -90,7 +94,7 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     cel: `!(has(self.clusterOverrides) || ${celIsTrue('restoreSecrets')}) || (${CEL_IS_NEW} && !has(self.upload))`,
     isSatisfied: ({ spec }) =>
       !(spec.clusterOverrides !== undefined || spec.restoreSecrets) ||
-      (spec.restoreType !== 'Replace' && spec.upload === undefined),
+      (isNew(spec) && spec.upload === undefined),
     message:
       'clusterOverrides and restoreSecrets apply only to a restore from a backup store into a new cluster: remove them, or use restoreType New with backupName or source',
   },
@@ -129,11 +133,36 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
   {
     name: 'preconditions-of-a-replacement',
     field: 'spec',
-    cel: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType == 'Replace')",
-    isSatisfied: ({ spec }) =>
-      (spec.clusterID ?? spec.requireQuorumLoss) === undefined || spec.restoreType === 'Replace',
+    cel: `!(has(self.clusterID) || has(self.requireQuorumLoss)) || !${CEL_IS_NEW}`,
+    isSatisfied: ({ spec }) => (spec.clusterID ?? spec.requireQuorumLoss) === undefined || !isNew(spec),
     message:
       'clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType Replace',
+  },
+  {
+    name: 'keys-and-their-type',
+    field: 'spec',
+    cel: "has(self.keys) == (has(self.restoreType) && self.restoreType == 'Keys')",
+    isSatisfied: ({ spec }) => (spec.keys !== undefined) === (spec.restoreType === 'Keys'),
+    message:
+      'keys and restoreType Keys require each other, so that a prefix is never ignored: set both, or neither',
+  },
+  {
+    name: 'options-of-keys',
+    field: 'spec',
+    cel: `!has(self.keys) || !(has(self.upload) || has(self.requireQuorumLoss) || ${celIsTrue('takeOver')})`,
+    isSatisfied: ({ spec }) =>
+      spec.keys === undefined || ((spec.upload ?? spec.requireQuorumLoss) === undefined && !spec.takeOver),
+    message:
+      'a restore of keys reads a backup store, and the cluster keeps serving: remove upload, requireQuorumLoss and takeOver',
+  },
+  {
+    name: 'keys-are-unchanged-since',
+    field: 'spec',
+    cel: `!has(self.keys) || has(self.keys.unchangedSince) || ${celIsTrue('dryRun')} || !(${celIsTrue('keys.overwrite')} || ${celIsTrue('keys.delete')})`,
+    isSatisfied: ({ spec: { keys, dryRun } }) =>
+      keys?.unchangedSince !== undefined || dryRun === true || !(keys?.overwrite || keys?.delete),
+    message:
+      'keys.overwrite and keys.delete require keys.unchangedSince, so that later writes of clients are kept: set it to status.keys.revision of a dry run',
   },
   {
     name: 'folders-are-the-agents',

@@ -3,15 +3,16 @@ import { needsManualIntervention } from '../../resources/diagnosis/classify-agen
 import { withRemedy } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { freshStatus, reportsServing } from './member-health.ts';
-import { lostNodeText } from './member-nodes.ts';
+import { describeNodeProblem } from './member-nodes.ts';
 
 /**
  * Describes a Pod in a sentence: the problem that Kubernetes reports, or else the agent's last decision. Returns
  * undefined if neither is known.
  */
 export function podReport(observed: ObservedCluster, pod: ObservedPod): string | undefined {
-  if (pod.isNodeLost) {
-    return `${pod.name}: ${lostNodeText(pod.nodeName)}`;
+  const ofNode = describeNodeProblem(observed, pod);
+  if (ofNode !== undefined) {
+    return `${pod.name}: ${pod.isNodeLost ? '' : `${ofNode.reason}: `}${ofNode.message}`;
   }
   if (pod.problem !== undefined) {
     return `${pod.name}: ${pod.problem.reason}: ${withRemedy(pod.problem.message, pod.problem.reason, pod.problem.container)}`;

@@ -2,11 +2,14 @@
 
 import type { ObjectReader } from '../../adapters/kube/object-client-interface.ts';
 import { FAULT_TOLERANT_VOTERS_MIN, quorumOf } from '../../model/member.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { findCause } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { VOLUME } from '../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedNode, Placement } from '../../resources/read/node-placement.ts';
 import { canRunOn, matchesNode, untoleratedTaints } from '../../resources/read/node-placement.ts';
-import type { ObservedClaim } from '../../resources/read/observed-cluster.ts';
+import type { ObservedClaim, ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import type { PodFacts } from '../../resources/read/parse-kubernetes-objects.ts';
+import { hasQuorum } from './find-unhealthy-members.ts';
 
 type Members<P extends PodFacts> = { readonly pods: readonly P[]; readonly claims: readonly ObservedClaim[] };
 
@@ -25,8 +28,12 @@ const NODE_STATES: ReadonlyMap<string, string> = new Map([
 
 const NODES_SHOWN_MAX = 3;
 
-export function lostNodeText(node: string | undefined): string {
-  return `Node ${node} is not responding. Bring the node back. If it is powered off and will not return, run \`kubectl taint node ${node} ${OUT_OF_SERVICE}=nodeshutdown:NoExecute\`.`;
+/** `replace` is the command that replaces the member, if the others have a quorum. */
+export function lostNodeText(node: string | undefined, replace: string | undefined): string {
+  const taint = `kubectl taint node ${node} ${OUT_OF_SERVICE}=nodeshutdown:NoExecute`;
+  return replace === undefined
+    ? `Node ${node} is not responding. Bring the node back. If it is powered off and will not return, run \`${taint}\`.`
+    : `Node ${node} is not responding. Bring the node back, or move the member to another node with \`${replace}\`.`;
 }
 
 /** Returns the Pods with the state of their nodes, and with the reason why no node accepts an unschedulable Pod. */
@@ -132,12 +139,24 @@ export function findConcentration(
         within('in the zone', (node) => node?.labels['topology.kubernetes.io/zone']));
 }
 
-/** Returns the command that replaces a member of a fully healthy cluster. The scheduler then prefers another node and zone. */
-export function moveCommand(
-  kubectl: string,
-  { name, ordinal }: PodFacts,
-  claims: readonly ObservedClaim[],
-): string {
-  const claim = claims.find((each) => each.ordinal === ordinal);
-  return `${kubectl} delete ${claim ? `pvc/${claim.name} ` : ''}pod/${name} --wait=false`;
+/** Returns the command for a status. The scheduler prefers another node and zone for the replacement. */
+export function replaceCommandOf({ metadata }: ObservedCluster['cluster'], member: string): string {
+  return `kubectl etcd replace ${metadata.name} ${member} -n ${metadata.namespace}`;
+}
+
+/** Returns why the node of a member keeps it from running and what to do, or undefined if the node is not the cause. */
+export function describeNodeProblem(observed: ObservedCluster, pod: ObservedPod): Problem | undefined {
+  const { problem, isNodeLost, name, nodeName } = pod;
+  const isStranded = problem !== undefined && findCause(problem) === 'VolumeNodeUnavailable';
+  const replace =
+    (isNodeLost || isStranded) && hasQuorum(observed) ? replaceCommandOf(observed.cluster, name) : undefined;
+  if (isNodeLost) {
+    return { reason: 'NodeLost', message: lostNodeText(nodeName, replace) };
+  }
+  return problem && replace !== undefined
+    ? {
+        reason: problem.reason,
+        message: `${problem.message} To move the member to another node, run \`${replace}\`.`,
+      }
+    : undefined;
 }

@@ -15,7 +15,7 @@ import {
   raftNumber,
   servesClients,
 } from './member-health.ts';
-import { lostNodeText } from './member-nodes.ts';
+import { describeNodeProblem } from './member-nodes.ts';
 
 /**
  * Two reports that are further apart than this cannot be compared to compute a member's lag. Agents report at least
@@ -105,7 +105,7 @@ function lastReportOf({ version, observedAt }: MemberStatus): Partial<MemberStat
 function fromPod(context: Context, pod: ObservedPod, listed: MemberStatus | undefined): MemberStatus {
   const { observed, before } = context;
   const ready = servesClients(observed, pod);
-  const problem = pod.isNodeLost ? { reason: 'NodeLost', message: lostNodeText(pod.nodeName) } : pod.problem;
+  const problem = describeNodeProblem(observed, pod) ?? pod.problem;
   const why =
     problem === undefined || ready ? {} : { reason: problem.reason, message: shortened(problem.message) };
   const status = lastStatus(pod);

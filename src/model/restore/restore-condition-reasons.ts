@@ -30,6 +30,7 @@ export const RESTORE_REASONS = [
   'MembersJoin',
   'QuorumServes',
   'TakingBack',
+  'RestoringKeys',
   // Succeeded
   'Completed',
   'DryRun',

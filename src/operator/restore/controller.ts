@@ -23,13 +23,13 @@ type RestoreController = {
 };
 
 const WORKERS = 2;
-/** Rehearsals have their own queue key, so that they never reach the state machine of a cluster with the same name. */
+/** Rehearsals and restores of keys have their own queue key, so that they never reach the state machine of a cluster. */
 const REHEARSALS = '/rehearsals';
 
 export function createRestoreController(options: RestoreDeps & ControllerOptions): RestoreController {
   const { reader, namespaces, clock, random, onNotification } = options;
   const clusterOf = ({ namespace, spec }: CachedRestore): string =>
-    `${namespace}/${spec.clusterName}${isRehearsal(spec) ? REHEARSALS : ''}`;
+    `${namespace}/${spec.clusterName}${isRehearsal(spec) || (spec.keys ?? spec.restoreType === 'Keys') ? REHEARSALS : ''}`;
 
   const restores = createReflector<CachedRestore>({
     reader,

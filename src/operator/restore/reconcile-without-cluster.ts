@@ -1,4 +1,7 @@
-/** Handles restores whose cluster has no usable formation record: it does not exist yet, or is being deleted. */
+/**
+ * Handles the restores that the state machine does not: rehearsals, restores of keys, and those whose cluster has no
+ * usable formation record, because it does not exist yet or is being deleted.
+ */
 
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import { failureOf } from '../../model/restore/accept-or-reject-request.ts';
@@ -8,6 +11,7 @@ import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { findBackup } from './gather-state-machine-input.ts';
 import { prepareNewCluster } from './prepare-new-cluster.ts';
+import { reconcileKeysRestore } from './restore-keys.ts';
 import { nameConflictOf, requestOf } from './restore-request.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
 import { reportRestore } from './write-finalizer-and-status.ts';
@@ -54,6 +58,13 @@ async function statusWithoutRecord(
   if ('phase' in objection && objection.phase !== 'Pending' && objection.phase !== 'Downloading') {
     return objection;
   }
+  if (restore.isDeleted && restore.spec.keys !== undefined) {
+    return {
+      phase: 'Failed',
+      reason: 'Cancelled',
+      message: 'The restore was cancelled. Keys that it has written remain.',
+    };
+  }
   const failure = request.defect ?? failureOf(objection, request, Date.parse(deps.clock.timestamp()));
   return failure === undefined ? { phase: 'Pending', ...objection } : { ...failure, phase: 'Failed' };
 }
@@ -65,7 +76,10 @@ async function prepareCluster(
   { observed, unreadable }: Target,
   signal: AbortSignal,
 ): Promise<Objection | DesiredRestoreStatus> {
-  const { clusterName, restoreType } = restore.spec;
+  const { clusterName, restoreType, keys } = restore.spec;
+  if (keys !== undefined) {
+    return reconcileKeysRestore(deps, restore, keys, signal);
+  }
   if (unreadable !== undefined) {
     return {
       reason: 'RecordUnreadable',

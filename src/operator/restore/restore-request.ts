@@ -27,7 +27,7 @@ export function requestOf(restore: CachedRestore, objection: Objection | undefin
     createdAtMs,
     survivor,
     specDigest: specDigestOf(spec),
-    kind: survivor === undefined ? (spec.restoreType ?? 'New') : 'Survivor',
+    kind: survivor === undefined ? (spec.restoreType === 'Replace' ? 'Replace' : 'New') : 'Survivor',
     isDryRun: spec.dryRun === true,
     isCancelled: isDeleted,
     // Recoveries that a format 1 operator created lack the field.

@@ -1,6 +1,7 @@
 /** Defines the commands that back up, restore and recover a cluster. */
 
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import type { RestoreKeys } from '../../api/types/etcd-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { wholeNumber } from '../../runtime/cli/option-values.ts';
 import { outputOption } from '../../runtime/terminal/output-option.ts';
@@ -53,12 +54,16 @@ Shows the plan, asks for confirmation, creates an EtcdRestore, and follows it un
 Examples:
   kubectl etcd restore demo
   kubectl etcd restore demo --time 2026-03-01T12:00:00Z
+  kubectl etcd restore demo --prefix /app/ --time 2026-03-01T12:00:00Z
   kubectl etcd restore demo --backup s3://backups/default/demo/
   kubectl etcd restore copy --new --backup nightly
   kubectl etcd restore imported --new --from-file snapshot.db.gz
   kubectl etcd restore demo --dry-run -o yaml
   kubectl etcd restore demo --from s3://backups --key-file backup.key --take-over
   kubectl etcd restore demo --from s3://backups --key-file backup.key --take-over --schedule @daily
+
+With --prefix, the cluster keeps serving, and only missing keys with that prefix are re-created. The command first shows
+the differences. This form also works for a release of the etcd chart.
 
 With --from, the bucket is read from this machine, with the environment variables of \`kubectl etcd backups\`.
 
@@ -101,10 +106,27 @@ const CHOICE_OPTIONS = [
   ).conflicts(['from', 'fromFile', 'new', 'template']),
 ];
 
+const KEY_OPTIONS = [
+  new Option('--prefix <prefix>', 'restore only the keys with this prefix, while the cluster serves')
+    .argParser(nonEmptyPrefix)
+    .conflicts(['new', 'from', 'fromFile', 'like', 'takeOver', 'template', 'skipHashCheck', 'wait']),
+  new Option('--overwrite', 'with --prefix: also overwrite keys whose values have changed, after a backup'),
+  new Option('--delete', 'with --prefix: also delete keys that the backup does not have, after a backup'),
+];
+
+function nonEmptyPrefix(text: string): string {
+  if (text === '') {
+    throw new InvalidArgumentError(
+      'An empty prefix would select all keys. To restore all data, omit --prefix.',
+    );
+  }
+  return text;
+}
+
 export function restoreCommand(): Command {
   const command = clusterCommand(
     'restore',
-    'replace the data of a cluster with a backup, or create a cluster from a backup',
+    'restore a cluster or one prefix from a backup, or create a cluster from a backup',
   )
     .option('--dry-run', 'only show the plan; with -o yaml, print the EtcdRestore', false)
     .option('--new', 'create the cluster, with the spec and the etcd version of the backup', false)
@@ -150,17 +172,30 @@ export function restoreCommand(): Command {
         .conflicts(['fromFile', 'skipHashCheck']),
     );
 
-  for (const option of [...CHOICE_OPTIONS, ...STORE_OPTIONS]) {
+  for (const option of [...KEY_OPTIONS, ...CHOICE_OPTIONS, ...STORE_OPTIONS]) {
     command.addOption(option);
   }
   return command
     .addOption(outputOption())
     .addHelpText('after', RESTORE_HELP)
     .hook('preAction', rejectMisplacedOption)
-    .action(lazily(async () => (await import('./run-restore.ts')).runRestore));
+    .action(
+      lazily(async () =>
+        command.getOptionValue('prefix') === undefined
+          ? (await import('./run-restore.ts')).runRestore
+          : (await import('./run-restore-keys.ts')).runRestoreKeys,
+      ),
+    );
 }
 
 function rejectMisplacedOption(command: Command): void {
+  const { prefix, overwrite, delete: deletes } = command.opts<Partial<RestoreKeys>>();
+  if (prefix === undefined && (overwrite || deletes)) {
+    command.error('--overwrite and --delete apply only to a restore of keys; add --prefix', {
+      exitCode: EXIT.usage,
+    });
+  }
+
   const misplaced = STORE_OPTIONS.find(
     (each) => command.getOptionValueSource(each.attributeName()) === 'cli',
   );

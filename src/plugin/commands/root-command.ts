@@ -7,7 +7,14 @@ import {
   supportBundleCommand,
   whyCommand,
 } from './diagnostic-commands.ts';
-import { defragCommand, moveLeaderCommand, shellCommand, upgradeCommand } from './maintenance-commands.ts';
+import {
+  defragCommand,
+  moveLeaderCommand,
+  replaceCommand,
+  shellCommand,
+  upgradeCommand,
+  usageCommand,
+} from './maintenance-commands.ts';
 import { adoptCommand, migrateCommand } from './migration-commands.ts';
 
 /** Builds `kubectl etcd`, also available as `quorate ctl`, which operates clusters on Kubernetes. */
@@ -30,9 +37,11 @@ function commands(): readonly Command[] {
     membersCommand(),
     whyCommand(),
     doctorCommand(),
+    usageCommand(),
     shellCommand(),
     moveLeaderCommand(),
     defragCommand(),
+    replaceCommand(),
     backupCommand(),
     backupsCommand(),
     restoreCommand(),

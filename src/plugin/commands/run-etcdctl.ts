@@ -8,13 +8,13 @@ import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import { findClusterByName } from '../inspect/find-clusters.ts';
 import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { defragment, queryVoterStatuses } from '../operations/defragment.ts';
 import { type Etcdctl, openEtcdctl } from '../operations/etcdctl.ts';
 import { splitWords } from '../operations/split-words.ts';
 import { bytesText } from '../output/status-table.ts';
 import { PluginError } from '../plugin-error.ts';
+import { findClusterOrRelease } from '../release/find-releases.ts';
 import { type OutputArguments, runWithKubernetesConnection } from './run-with-kubernetes-connection.ts';
 
 export function runShell(
@@ -25,7 +25,7 @@ export function runShell(
 ): Promise<number> {
   return runWithKubernetesConnection(command, async (context) => {
     const etcdctl = await showProgressIfSlow(`Connecting to ${name}`, async () =>
-      openEtcdctl(context, await findClusterByName(context, name)),
+      openEtcdctl(context, await findClusterOrRelease(context, name)),
     );
     return words.length > 0 ? etcdctl.run(words, 'inherit') : readCommands(name, etcdctl);
   });
@@ -62,7 +62,7 @@ export function runMoveLeader(
 ): Promise<number> {
   return runWithKubernetesConnection(command, async (context) => {
     const text = await showProgressIfSlow(`Transferring leadership in ${name}`, async () => {
-      const inspected = await findClusterByName(context, name);
+      const inspected = await findClusterOrRelease(context, name);
       const requested = member === undefined ? undefined : resolveMemberName(inspected, member);
       const etcdctl = await openEtcdctl(context, inspected);
       const voters = await queryVoterStatuses(etcdctl, inspected, context.signal);
@@ -112,7 +112,7 @@ function successorOf(
 
 export function runDefrag(name: string, { output }: OutputArguments, command: Command): Promise<number> {
   return runWithKubernetesConnection(command, async (context) => {
-    const inspected = await findClusterByName(context, name);
+    const inspected = await findClusterOrRelease(context, name);
     const etcdctl = await openEtcdctl(context, inspected);
     const progress = createProgressLine(process.stderr);
     try {

@@ -58,7 +58,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
   return runWithKubernetesConnection(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects, secret, clusterTemplate } = withHashOption(
-      await planOf(context, name, { ...options, command: typedCommandOf(command) }, kubectl),
+      await planOf(context, name, requestOf(options, command), kubectl),
       options,
     );
     if (options.fromFile !== undefined) {
@@ -133,15 +133,18 @@ async function startRestore(
 
 type Request = RestoreArguments & { readonly command: string; readonly pointInTime: PointInTime | undefined };
 
+export function requestOf(options: RestoreArguments, command: Command): Request {
+  const { time, revision } = options;
+  const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
+  return { ...options, pointInTime, command: typedCommandOf(command) };
+}
+
 async function planOf(
   context: CommandContext,
   name: string,
-  given: Omit<Request, 'pointInTime'>,
+  options: Request,
   kubectl: string,
 ): Promise<RestorePlan> {
-  const { time, revision } = given;
-  const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
-  const options = { ...given, pointInTime };
   const sourceOf = async (): Promise<RestoreOrigin> =>
     options.fromFile === undefined
       ? findSource(context, name, options, kubectl)
@@ -179,7 +182,7 @@ async function planOf(
   );
 }
 
-async function findSource(
+export async function findSource(
   context: CommandContext,
   name: string,
   options: Request,
@@ -223,6 +226,12 @@ async function planLike(
     throw new PluginError(
       'REQUEST_REFUSED',
       `there is no EtcdRestore "${like}" that restores a backup into ${name}. To list the restores, run \`${kubectl} get etcdrestore\`.`,
+    );
+  }
+  if (earlier.spec.keys !== undefined) {
+    throw new PluginError(
+      'REQUEST_REFUSED',
+      `the EtcdRestore "${like}" restores keys. To repeat it, use --prefix instead of --like.`,
     );
   }
   const changes = {

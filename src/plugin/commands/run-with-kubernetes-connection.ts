@@ -9,11 +9,7 @@ import { errorText } from '../../runtime/error-text.ts';
 import { abortOnInterrupt } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import type { CommandContext } from '../checked-api.ts';
-import {
-  type ConnectOptions,
-  connectToKubernetes,
-  type KubernetesConnection,
-} from '../connect-to-kubernetes.ts';
+import { type ConnectOptions, connectToKubernetes } from '../connect-to-kubernetes.ts';
 import { PluginError } from '../plugin-error.ts';
 
 export type OutputArguments = { readonly output: OutputFormat };
@@ -23,21 +19,30 @@ export function runWithKubernetesConnection(
   command: Command,
   work: (context: CommandContext) => Promise<number>,
 ): Promise<number> {
-  return abortOnInterrupt(async (signal) => {
-    let access: KubernetesConnection | undefined;
+  return runInterruptibly(command, async (signal) => {
+    const access = await connectToKubernetes(command.optsWithGlobals<ConnectOptions>());
     try {
-      access = await connectToKubernetes(command.optsWithGlobals<ConnectOptions>());
       return await work({ ...access, signal });
-    } catch (error) {
+    } finally {
+      await access.close();
+    }
+  });
+}
+
+/** Does the same for a command that needs no Kubernetes. */
+export function runInterruptibly(
+  command: Command,
+  work: (signal: AbortSignal) => Promise<number>,
+): Promise<number> {
+  return abortOnInterrupt((signal) =>
+    work(signal).catch((error: unknown) => {
       if (signal.aborted) {
         return EXIT.failure;
       }
       process.stderr.write(`${pathOf(command)}: ${errorText(error)}\n`);
       return error instanceof PluginError && error.code === 'KUBECONFIG_UNUSABLE' ? EXIT.usage : EXIT.failure;
-    } finally {
-      await access?.close();
-    }
-  });
+    }),
+  );
 }
 
 /**

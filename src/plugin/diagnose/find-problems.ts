@@ -3,7 +3,7 @@
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
-import { lostNodeText } from '../../cluster/members/member-nodes.ts';
+import { lostNodeText, replaceCommandOf } from '../../cluster/members/member-nodes.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
 import { KEEPS_DATA } from '../../model/restore/deliver-restored-data.ts';
 import {
@@ -11,7 +11,11 @@ import {
   needsManualIntervention,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import { findCause, withRemedy } from '../../resources/diagnosis/look-up-problem-advice.ts';
-import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
+import {
+  canReplace,
+  hangingMembers,
+  unavailableOperator,
+} from '../../resources/diagnosis/suggested-command-builders.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ClusterProblem, Observation } from '../inspect/observed-cluster-state.ts';
@@ -105,11 +109,12 @@ function findTrueConditions(
   });
 }
 
-function findStuckPods({ pods = [], atMs, release }: Observation): readonly ClusterProblem[] {
+function findStuckPods({ cluster, pods = [], atMs, release }: Observation): readonly ClusterProblem[] {
   return pods.flatMap((pod): readonly ClusterProblem[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
-      return [{ reason: 'NodeLost', member, message: lostNodeText(pod.nodeName) }];
+      const replace = canReplace({ cluster, pods }) ? replaceCommandOf(cluster, member) : undefined;
+      return [{ reason: 'NodeLost', member, message: lostNodeText(pod.nodeName, replace) }];
     }
     if (problem === undefined || pod.ready) {
       return [];

@@ -1,7 +1,7 @@
 /** The checks of `kubectl etcd doctor` for NetworkPolicies and for the placement of the members. */
 
 import type { NetworkPolicy, NetworkPolicyPort } from '../../adapters/kube/kubernetes-models.ts';
-import { findConcentration, moveCommand } from '../../cluster/members/member-nodes.ts';
+import { findConcentration } from '../../cluster/members/member-nodes.ts';
 import { patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import { jobPodLabelsOf, selectorLabelsOf } from '../../resources/labels.ts';
 import type { Party } from '../../resources/network-flows.ts';
@@ -121,14 +121,14 @@ function partyPodsOf({ cluster, operators, memberLabels }: DoctorFacts): {
 }
 
 export function checkPlacement(facts: DoctorFacts): DoctorVerdict {
-  const { cluster, pods = [], nodes, claims, programs } = facts;
+  const { cluster, pods = [], nodes, programs } = facts;
   const crowded = findConcentration(pods, nodes ?? []);
   if (crowded !== undefined) {
     const isHealthy =
       trueCondition(cluster, 'Ready') !== undefined &&
       pods.every(({ ready, deleting }) => ready && !deleting);
     const remedy = isHealthy
-      ? moveCommand(programs.kubectl, crowded.member, claims)
+      ? `${programs.program} replace ${cluster.metadata.name} ${crowded.member.name}`
       : `${programs.program} why ${cluster.metadata.name}`;
     return { verdict: 'warning', message: crowded.message, remedy };
   }

@@ -31,6 +31,8 @@ type InspectedRelease = {
   readonly agentsUnread: string | undefined;
   /** The newest Job of each task, unless it has succeeded. */
   readonly jobs: readonly ReleaseJob[];
+  /** Users can enable authentication themselves in a release with TLS. */
+  readonly mayRequireAuth?: boolean;
 };
 
 export type ReleaseJob = {

@@ -2,11 +2,13 @@
 
 import type { ApiRequest, ApiResponse } from '../../adapters/kube/api-transport.ts';
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
+import { type PeerLinks, parsePeerLinks } from '../../model/peer-links.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
 import { IMAGE_NODE } from '../../resources/container-paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import { isPlain } from '../../resources/tls-mode.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
+import type { CommandResult } from '../../runtime/run-external-command.ts';
 import { TLS_FILES } from '../../runtime/tls-material.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { kubectlMissingError, runKubectl } from '../kubectl.ts';
@@ -59,17 +61,20 @@ const EXEC_MS_MAX = 20_000;
 const BODY_BYTES_MAX = 64 * 1024;
 
 /**
- * The program that runs in the agent's container, with the Pod's address as its argument. It uses the agent's own
+ * The program that runs in the agent's container, with the Pod's address and the endpoint as its arguments. It uses the agent's own
  * certificate, so no key leaves the Pod, and etcd's server certificate is not involved. It needs no code from the
  * image, so it works with every version of the agent.
  */
-const REQUEST_STATUS = `
+const REQUEST = `
 const directory = process.env.QUORATE_TLS_AGENT;
 const read = (file) => require('fs').readFileSync(directory + '/' + file);
 const tls = directory && { port: ${PORTS.agentTls}, cert: read('${TLS_FILES.certificate}'), key: read('${TLS_FILES.key}'), ca: read('${TLS_FILES.ca}'), allowPartialTrustChain: true, checkServerIdentity() {} };
 const fail = (why) => { console.error(why); process.exit(1); };
 require(tls ? 'https' : 'http')
-  .get({ host: process.argv[1], port: ${PORTS.agent}, path: '/status', timeout: ${STATUS_MS_MAX}, agent: false, ...tls }, (response) => response.pipe(process.stdout))
+  .get({ host: process.argv[1], port: ${PORTS.agent}, path: process.argv[2], timeout: ${STATUS_MS_MAX}, agent: false, ...tls }, (response) => {
+    process.exitCode = response.statusCode === 200 ? 0 : 1;
+    response.pipe(process.stdout);
+  })
   .on('timeout', () => fail('the request timed out'))
   .on('error', (error) => fail(error.message));
 `;
@@ -85,13 +90,33 @@ export async function readAgentStatus(context: CommandContext, pod: InspectedPod
   return status === undefined ? readInContainer(context, pod) : { status };
 }
 
-async function readInContainer(
+/** Asks the agent now whether its member is a voter and completes a linearizable read. */
+export async function askWhetherServing(context: CommandContext, pod: InspectedPod): Promise<boolean> {
+  const result = await requestInContainer(context, pod, '/readyz');
+  return result.kind === 'exited' && result.code === 0;
+}
+
+/** Asks the agent now to which members its etcd is connected. */
+export async function askForLinks(
+  context: CommandContext,
+  pod: InspectedPod,
+): Promise<PeerLinks | undefined> {
+  const result = await requestInContainer(context, pod, '/links');
+  const lines = result.kind === 'exited' ? result.output.split('\n') : [];
+  return lines.map((line) => parsePeerLinks(parseJson(line))).find(Boolean);
+}
+
+function requestInContainer(
   context: CommandContext,
   { name, podIP = '' }: InspectedPod,
-): Promise<AgentAnswer> {
-  const program = [IMAGE_NODE, '--v8-pool-size=1', '--eval', REQUEST_STATUS, podIP];
-  const args = ['exec', name, `--container=${AGENT_CONTAINER}`, '--', ...program];
-  const result = await runKubectl(context, args, EXEC_MS_MAX);
+  endpoint: string,
+): Promise<CommandResult> {
+  const program = [IMAGE_NODE, '--v8-pool-size=1', '--eval', REQUEST, podIP, endpoint];
+  return runKubectl(context, ['exec', name, `--container=${AGENT_CONTAINER}`, '--', ...program], EXEC_MS_MAX);
+}
+
+async function readInContainer(context: CommandContext, pod: InspectedPod): Promise<AgentAnswer> {
+  const result = await requestInContainer(context, pod, '/status');
   if (result.kind === 'not-started') {
     return { why: kubectlMissingError().message, isDenied: true };
   }

@@ -1,22 +1,14 @@
 /** Runs etcdctl against a cluster. */
 
 import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import type { Pod, VolumeProjection } from '../../adapters/kube/kubernetes-models.ts';
-import { POD } from '../../adapters/kube/resource-type.ts';
-import { podOf } from '../../resources/backup/job-pod.ts';
 import { TLS_PATH } from '../../resources/container-paths.ts';
-import { RESTORE_RESOURCES } from '../../resources/container-resources.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
-import { jobPodLabelsOf } from '../../resources/labels.ts';
-import { objectNamesOf } from '../../resources/object-names.ts';
-import { mountedSecretOf } from '../../resources/tls-mode.ts';
-import type { CommandContext } from '../checked-api.ts';
-import { checkedApi, requirePermission } from '../checked-api.ts';
+import { type CommandContext, requirePermission } from '../checked-api.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
 import { kubectlFlags, kubectlMissingError, POD_EXEC, runKubectl } from '../kubectl.ts';
 import { PluginError } from '../plugin-error.ts';
+import { chooseRunningMember, openTemporaryPod } from './temporary-pod.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */
@@ -34,14 +26,18 @@ const COMMAND_MS_MAX = 15 * 60_000;
 
 /** @throws PluginError if no member is running, or the user lacks the permission to run etcdctl */
 export async function openEtcdctl(context: CommandContext, inspected: InspectedCluster): Promise<Etcdctl> {
-  const pod = choosePod(inspected);
+  const pod = chooseRunningMember(inspected);
   await requirePermission(context, 'create', POD_EXEC);
   const all = servingUrls(inspected);
 
   return {
     run: async (args, input) => {
       await using place = await openContainer(context, inspected, pod);
-      const command = [...kubectlFlags(context), ...place.exec, ...etcdctlCommand(pod, all, args)];
+      const command = [
+        ...kubectlFlags(context),
+        ...place.exec,
+        ...etcdctlCommand(pod, all, args, place.identity),
+      ];
       const child = spawn('kubectl', command, {
         stdio: [input, 'inherit', 'inherit'],
         signal: context.signal,
@@ -53,7 +49,7 @@ export async function openEtcdctl(context: CommandContext, inspected: InspectedC
     },
     capture: async (args, endpoints = all) => {
       await using place = await openContainer(context, inspected, pod);
-      const command = [...place.exec, ...etcdctlCommand(pod, endpoints, args)];
+      const command = [...place.exec, ...etcdctlCommand(pod, endpoints, args, place.identity)];
       const result = await runKubectl(context, command, COMMAND_MS_MAX);
       if (result.kind === 'not-started') {
         throw kubectlMissingError();
@@ -70,19 +66,6 @@ export async function openEtcdctl(context: CommandContext, inspected: InspectedC
   };
 }
 
-function choosePod({ cluster, pods = [] }: InspectedCluster): InspectedPod {
-  const running = pods.filter(({ etcdRuns, deleting }) => etcdRuns && !deleting);
-  const pod = running.find(({ ready }) => ready) ?? running[0];
-  if (pod === undefined) {
-    const { name } = cluster.metadata;
-    throw new PluginError(
-      'MEMBER_MISSING',
-      `cannot run etcdctl, because no member of ${name} is running. Run \`kubectl etcd why ${name}\` for details.`,
-    );
-  }
-  return pod;
-}
-
 /** Returns the advertised client URLs, which are reachable within the cluster network. */
 function servingUrls({ cluster, pods = [] }: InspectedCluster): readonly string[] {
   const rows = (cluster.status?.members ?? []).filter(({ clientURL = '' }) => clientURL !== '');
@@ -90,21 +73,23 @@ function servingUrls({ cluster, pods = [] }: InspectedCluster): readonly string[
   return (ready.length > 0 ? ready : rows).map(({ clientURL = '' }) => clientURL);
 }
 
-const CERTIFICATES = `${TLS_PATH}/client`;
+/** The directory of the certificate that etcdctl presents. */
+type Identity = 'client' | 'agent';
 
 /** `endpoints` are the client URLs of members. */
 export function etcdctlCommand(
   pod: InspectedPod,
   endpoints: readonly string[],
   args: readonly string[],
+  identity: Identity = 'client',
 ): readonly string[] {
   const tls =
     pod.tls.client === 'plain'
       ? []
       : [
-          `--cacert=${CERTIFICATES}/ca.crt`,
-          `--cert=${CERTIFICATES}/tls.crt`,
-          `--key=${CERTIFICATES}/tls.key`,
+          `--cacert=${TLS_PATH}/client/ca.crt`,
+          `--cert=${TLS_PATH}/${identity}/tls.crt`,
+          `--key=${TLS_PATH}/${identity}/tls.key`,
         ];
   const urls =
     pod.tls.client === 'optional' ? endpoints.map((url) => url.replace(/^http:/, 'https:')) : endpoints;
@@ -112,19 +97,12 @@ export function etcdctlCommand(
 }
 
 /** Returns whether authentication is enabled, or is about to be enabled. */
-function requiresAuthentication({ cluster }: Pick<InspectedCluster, 'cluster'>): boolean {
+function requiresAuthentication({ cluster, release }: InspectedCluster): boolean {
   const auth = cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
-  return cluster.spec.security?.auth?.enabled === true || auth?.status === 'True';
+  return (
+    release?.mayRequireAuth ?? (cluster.spec.security?.auth?.enabled === true || auth?.status === 'True')
+  );
 }
-
-/** The length of the random name suffix that keeps concurrent runs from colliding. */
-const SUFFIX_BYTES = 3;
-
-const START_SECONDS_MAX = 120;
-const CLEAN_UP_MS_MAX = 10_000;
-
-/** Ends a Pod that a killed plugin has left behind. */
-const POD_SECONDS_MAX = 24 * 3_600;
 
 /**
  * Returns the kubectl arguments that run a command next to etcdctl. A member's container has the binary and a
@@ -134,93 +112,22 @@ async function openContainer(
   context: CommandContext,
   inspected: InspectedCluster,
   member: InspectedPod,
-): Promise<AsyncDisposable & { readonly exec: readonly string[] }> {
+): Promise<AsyncDisposable & { readonly exec: readonly string[]; readonly identity: Identity }> {
   if (!requiresAuthentication(inspected)) {
     return {
       exec: ['exec', '-i', member.name, '-c', ETCD_CONTAINER, '--'],
+      identity: 'client',
       [Symbol.asyncDispose]: async () => {},
     };
   }
 
-  const { name } = (await checkedApi(context).create(POD, buildEtcdctlPod(inspected, member))).metadata;
-  const remove = async (): Promise<void> => {
-    // The user may have interrupted the command.
-    await context.api.remove(
-      POD,
-      { namespace: context.namespace, name },
-      {},
-      AbortSignal.timeout(CLEAN_UP_MS_MAX),
-    );
-  };
-
-  await waitUntilReady(context, name).catch((error: unknown) => remove().then(() => Promise.reject(error)));
-  return { exec: ['exec', '-i', name, '-c', 'etcdctl', '--'], [Symbol.asyncDispose]: remove };
+  const pod = await openTemporaryPod(context, inspected, member, { ...ETCDCTL_TOOL, image: member.image });
+  return { ...pod, identity: 'agent' };
 }
 
-async function waitUntilReady(context: CommandContext, name: string): Promise<void> {
-  const wait = ['wait', `pod/${name}`, '--for=condition=Ready', `--timeout=${START_SECONDS_MAX}s`];
-  const result = await runKubectl(context, wait, 2_000 * START_SECONDS_MAX);
-  if (result.kind === 'not-started') {
-    throw kubectlMissingError();
-  }
-  if (result.kind === 'timed-out' || result.code !== 0) {
-    const events = `kubectl --namespace ${context.namespace} get events --field-selector involvedObject.name=${name}`;
-    throw new PluginError(
-      'ETCDCTL_FAILED',
-      `the Pod for etcdctl did not start. To see why, run \`${events}\`.`,
-    );
-  }
-}
-
-/** Builds a Pod that authenticates as root with the agents' certificate, so that no password appears in audit logs. */
-export function buildEtcdctlPod(
-  { cluster }: Pick<InspectedCluster, 'cluster'>,
-  { image = '', tls }: InspectedPod,
-): Pod {
-  const { name, namespace } = cluster.metadata;
-  const { podTemplate, jobPodTemplate, commonMetadata, resources } = cluster.spec;
-  const names = objectNamesOf(name);
-  const filesOf = (secret: string, ...keys: readonly string[]): VolumeProjection => ({
-    secret: { name: mountedSecretOf(secret, tls), items: keys.map((key) => ({ key, path: key })) },
-  });
-  const sources = [filesOf(names.agentSecret, 'tls.crt', 'tls.key'), filesOf(names.serverSecret, 'ca.crt')];
-
-  const { metadata, spec } = podOf(
-    {
-      task: 'etcdctl',
-      // The image has no `sleep`. A gateway on the loopback address only keeps the container running.
-      command: ['etcd', 'gateway', 'start'],
-      labels: jobPodLabelsOf(name, name, 'etcdctl'),
-      serviceAccount: undefined,
-      environment: [{ name: 'NO_PROXY', value: '*' }],
-      volumes: [
-        {
-          volume: { name: 'tls', projected: { sources, defaultMode: 0o440 } },
-          mountPath: CERTIFICATES,
-        },
-      ],
-      defaultResources: RESTORE_RESOURCES,
-      configuredResources: { own: undefined, etcd: resources },
-      commonMetadata,
-      podTemplate,
-      templates: [jobPodTemplate],
-      settings: { agent: { image, pullPolicy: 'IfNotPresent' } },
-    },
-    'Never',
-  );
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: {
-      ...metadata,
-      namespace,
-      name: `${name}-etcdctl-${randomBytes(SUFFIX_BYTES).toString('hex')}`,
-    },
-    spec: {
-      containers: [],
-      ...spec,
-      activeDeadlineSeconds: POD_SECONDS_MAX,
-      terminationGracePeriodSeconds: 1,
-    },
-  };
-}
+const ETCDCTL_TOOL = {
+  task: 'etcdctl',
+  // The image has no `sleep`. A gateway on the loopback address only keeps the container running.
+  command: ['etcd', 'gateway', 'start'],
+  env: [{ name: 'NO_PROXY', value: '*' }],
+} as const;

@@ -22,6 +22,7 @@ const MAY_BE_SECRET: ReadonlySet<string> = new Set([
   'stringData',
   'value',
   'httpHeaders',
+  'prefix',
 ]);
 
 export function supportBundle(observation: Examination, programs: CommandPrefixes): object {
@@ -38,7 +39,7 @@ export function supportBundle(observation: Examination, programs: CommandPrefixe
     pods,
     claims: claims.map(({ pendingSpec: _, ...claim }) => claim),
     backups: backups.map((each) => ({ ...each, spec: withoutSecrets(each.spec) })),
-    restores: restores.map(({ status: { backup: _, ...status }, ...each }) => ({
+    restores: restores.map(({ status: { backup: _, keys: _keys, ...status }, ...each }) => ({
       ...each,
       spec: withoutSecrets(each.spec),
       status,

@@ -122,6 +122,7 @@ async function inspectRelease(
 const RELEASE_LABEL = 'etcd.etcd.io/chart-job';
 const TASK_LABEL = 'app.kubernetes.io/name';
 const SETUP_TASK = 'etcd-setup';
+const KEYS_TASK = 'etcd-restore-keys';
 const BACKUP_TASK = 'etcd-backup';
 
 /**
@@ -142,6 +143,8 @@ async function readReleaseJobs(
   const own = oldestFirst(jobs).filter(
     (job) =>
       labelOf(job, RELEASE_LABEL) === name &&
+      // The command that has created such a Job reports its result.
+      labelOf(job, TASK_LABEL) !== KEYS_TASK &&
       (!setupJob || labelOf(job, TASK_LABEL) !== SETUP_TASK || job.metadata.name === setupJob),
   );
   const newest = [...new Map(own.map((job) => [labelOf(job, TASK_LABEL), job])).values()];

@@ -92,7 +92,7 @@ export function summarizeRelease(facts: ReleaseSummaryInput): InspectedCluster {
       ...pod,
       ready: members.some((row) => row.name === pod.name && row.ready),
     })),
-    release: { problems, agentsUnread, jobs },
+    release: { problems, agentsUnread, jobs, mayRequireAuth: annotation?.security !== 'none' },
   };
 }
 

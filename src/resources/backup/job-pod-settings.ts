@@ -11,7 +11,7 @@ import { findPatchFault, strategicMerge } from '../strategic-merge.ts';
 
 const JOB_TASKS = ['backup', 'restore', 'archive', 'check', 'drill', 'defrag'] as const;
 
-export type JobTask = (typeof JOB_TASKS)[number] | 'volume-check' | 'check-source' | 'etcdctl';
+export type JobTask = (typeof JOB_TASKS)[number] | 'volume-check' | 'check-source' | 'etcdctl' | 'usage';
 
 /** In a template, this container name matches the main container of every task. */
 const MAIN_CONTAINER = 'job';

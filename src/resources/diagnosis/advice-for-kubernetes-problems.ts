@@ -7,6 +7,7 @@ import { ETCD_CONTAINER } from '../etcd-container.ts';
 import type { KubernetesRow } from './diagnosis-entry-types.ts';
 import {
   patchSpec,
+  replaceMemberOr,
   revertVersion,
   runKubectl,
   runOnPod,
@@ -183,7 +184,7 @@ export const KUBERNETES_ROWS = [
       `${subject} cannot be scheduled: the node that has the volume is unavailable${captured}.`,
     advice:
       'Bring that node back, or uncordon it. If the node is permanently lost, run `kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`. While the cluster has a quorum, the operator replaces the local volume of a Node that has this taint or no longer exists.',
-    command: LIST_NODES,
+    command: replaceMemberOr(LIST_NODES),
   },
   {
     cause: 'TaintNotTolerated',

@@ -11,6 +11,7 @@ import {
   patchSpec,
   recover,
   renewCertificate,
+  replaceMemberOr,
   restartHangingPods,
   restorePredecessor,
   resumeFromHibernation,
@@ -97,7 +98,7 @@ export const QUORATE_ROWS = [
     advice:
       "If this persists, check the DNS names of the members: their domain is set by the operator's --cluster-domain flag (clusterDomain in the chart values).",
   },
-  { cause: 'NodeLost', reasons: ['NodeLost'], command: describeNode },
+  { cause: 'NodeLost', reasons: ['NodeLost'], command: replaceMemberOr(describeNode) },
   { cause: 'EtcdCrashing', reasons: ['EtcdFails'], command: showPreviousLog },
   { cause: 'EtcdHung', reasons: ['EtcdHangs'], command: restartHangingPods },
   {

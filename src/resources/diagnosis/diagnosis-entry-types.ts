@@ -63,7 +63,9 @@ export type AdviceContext = {
   readonly cluster: TypedCluster;
   /** Set for a release of the etcd chart. No EtcdCluster exists then, so no command may refer to one. */
   readonly release?: object;
-  readonly pods: readonly { readonly name: string; readonly nodeName: string | undefined }[] | undefined;
+  readonly pods:
+    | readonly { readonly name: string; readonly nodeName: string | undefined; readonly ready?: boolean }[]
+    | undefined;
   readonly backups: readonly CachedBackup[];
   readonly restores: readonly CachedRestore[];
   readonly operators: readonly OperatorDeployment[] | undefined;

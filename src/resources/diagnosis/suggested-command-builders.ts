@@ -1,6 +1,8 @@
 /** Computes the commands of the diagnosis table from the spec and status of objects, never from messages. */
+
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { formatEtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
+import { quorumOf } from '../../model/member.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import type { TypedCluster } from '../read/observed-cluster.ts';
 import type { AdviceContext, CommandBuilder, OperatorDeployment } from './diagnosis-entry-types.ts';
@@ -30,7 +32,7 @@ export function runOnPod(verb: string, flags = ''): CommandBuilder {
 /** Builds `kubectl etcd SUBCOMMAND NAME FLAGS`. Of the suggested subcommands, only `status` works for a release. */
 export function runPlugin(subcommand: string, flags = ''): CommandBuilder {
   return ({ programs, cluster, release }) =>
-    release && subcommand !== 'status'
+    release && !['status', 'usage', 'defrag'].includes(subcommand)
       ? undefined
       : `${programs.program} ${subcommand} ${cluster.metadata.name} ${flags}`.trim();
 }
@@ -58,6 +60,20 @@ export const describeNode: CommandBuilder = ({ pods }, { member }) => {
   const node = pods?.find(({ name }) => name === member)?.nodeName;
   return node === undefined ? 'kubectl get nodes' : `kubectl describe node ${node}`;
 };
+
+/** Returns whether the ready members seem to have a quorum. `kubectl etcd replace` asks them before it changes anything. */
+export function canReplace({ cluster, pods = [] }: Pick<AdviceContext, 'cluster' | 'pods'>): boolean {
+  const size = Math.max(cluster.status?.members?.length ?? 0, pods.length);
+  return pods.filter(({ ready }) => ready).length >= quorumOf(size);
+}
+
+/** Moves the member to another node if the others have a quorum. */
+export function replaceMemberOr(otherwise: CommandBuilder): CommandBuilder {
+  return (context, symptom) =>
+    symptom.member !== undefined && canReplace(context)
+      ? `${context.programs.program} replace ${context.cluster.metadata.name} ${symptom.member}`
+      : otherwise(context, symptom);
+}
 
 export const showPreviousLog: CommandBuilder = (context, symptom) =>
   runOnPod('logs', `-c ${symptom.container ?? ETCD_CONTAINER} --previous`)(context, symptom);

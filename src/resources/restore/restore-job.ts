@@ -11,6 +11,7 @@ import { jobSpecOf, jsonVariable, withPodSettings } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
 import { identityTemplateOf, storeOf } from '../backup/pod-cloud-identity.ts';
 import type { StoreConfig } from '../backup/store-config.ts';
+import { BACKUP_PROGRAM, IMAGE_NODE } from '../container-paths.ts';
 import { RESTORE_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf, MANAGED_BY, restoreLabelsOf } from '../labels.ts';
 import { jobPolicy } from '../network-policy.ts';
@@ -24,6 +25,7 @@ import {
   RESTORE_PORT,
   type RestoreJobConfig,
 } from './restore-job-config.ts';
+import { RESTORE_KEYS_TASK, RESTORE_KEYS_VARIABLE, type RestoreKeysRequest } from './restore-keys-request.ts';
 
 /** All inputs for building the objects of one EtcdRestore. */
 export type ResolvedRestore = {
@@ -35,7 +37,10 @@ export type ResolvedRestore = {
   readonly pinned?: RestoreJobConfig['pinned'] | undefined;
   readonly target: RestoreJobConfig['target'];
   readonly snapshot?: RestoreJobConfig['snapshot'];
+  /** Whether the cluster exists. */
   readonly isReplacing: boolean;
+  /** Set if the Job restores keys instead of serving the data. */
+  readonly keys?: RestoreKeysRequest;
   readonly options?: Pick<
     RestoreJobConfig,
     | 'stage'
@@ -155,7 +160,7 @@ export function restoreJob(resolved: ResolvedRestore): AppliedObject<Job> {
     isEncrypted: encryption !== undefined,
     pick,
     pinned: resolved.pinned,
-    selectWith: `${repeatCommandOf(restore, cluster.name)} --history `,
+    selectWith: resolved.keys ? '--history ' : `${repeatCommandOf(restore, cluster.name)} --history `,
     targetFolder: `${restore.namespace}/${cluster.name}/`,
     target,
     snapshot: resolved.snapshot,
@@ -173,10 +178,12 @@ export function restoreJob(resolved: ResolvedRestore): AppliedObject<Job> {
     },
     spec: jobSpecOf({
       task: 'restore',
+      ...(resolved.keys && { command: [IMAGE_NODE, BACKUP_PROGRAM, RESTORE_KEYS_TASK] }),
       labels: jobPodLabelsOf(cluster.name, restoreJobNameOf(restore.name), 'restore'),
       serviceAccount: resolved.serviceAccountName ?? restoreJobNameOf(restore.name),
       environment: [
         jsonVariable(RESTORE_CONFIG_VARIABLE, config),
+        ...(resolved.keys ? [jsonVariable(RESTORE_KEYS_VARIABLE, resolved.keys)] : []),
         { name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
         { name: POD_UID_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
       ],

@@ -71,10 +71,26 @@ export class CampaignClients {
   }
 
   /** Returns the keys of all writes that the cluster has, and its ID. */
-  async readAll(): Promise<{ readonly clusterId: string; readonly keys: ReadonlySet<string> }> {
-    const range = { key: Buffer.from('write/'), range_end: Buffer.from('write0'), keys_only: true };
+  async readAll(
+    prefix = 'write/',
+  ): Promise<{ readonly clusterId: string; readonly keys: ReadonlySet<string> }> {
+    const range = { ...rangeOf(prefix), keys_only: true };
     const { header, kvs } = await (await this.#connect()).kv.range(range, deadline(10_000));
     return { clusterId: hexOf(header.cluster_id), keys: new Set(kvs.map(({ key }) => String(key))) };
+  }
+
+  /** Writes keys that no check of acknowledged writes covers. Returns the cluster ID. */
+  async putKeys(prefix: string, count: number): Promise<string> {
+    const success = Array.from({ length: count }, (_, index) => ({
+      request_put: { key: Buffer.from(prefix + index) },
+    }));
+    return hexOf((await (await this.#connect()).kv.txn({ success }, deadline())).header.cluster_id);
+  }
+
+  async deleteKeys(prefix: string): Promise<string> {
+    return hexOf(
+      (await (await this.#connect()).kv.deleteRange(rangeOf(prefix), deadline())).header.cluster_id,
+    );
   }
 
   /** Works without `run`, and closes its connections. */
@@ -166,6 +182,11 @@ export class CampaignClients {
 }
 
 const STARTED_NS = process.hrtime.bigint();
+
+/** `prefix` ends with a slash. */
+function rangeOf(prefix: string) {
+  return { key: Buffer.from(prefix), range_end: Buffer.from(prefix.replace(/\/$/, '0')) };
+}
 
 function hexOf(id: string): string {
   return BigInt(id).toString(16);

@@ -103,6 +103,13 @@ export class ChartRun {
         return this.#rollBack(step.back);
       case 'backup':
         return this.#backUp();
+      case 'replace':
+      case 'restoreKeys':
+        // Kubernetes does not wait for a member that the command has taken down.
+        this.#isRolloutUnguarded ||= step.kind === 'replace' && !isRolledOut(this.#now);
+        return this.#target.commands.start(step, this.#now.members, async () =>
+          (await this.#backUp()) ? [`--time=${new Date().toISOString()}`] : undefined,
+        );
       case 'fault':
         return this.#inject(step);
       default:
@@ -251,7 +258,8 @@ export class ChartRun {
   }
 
   async #verify(): Promise<void> {
-    const { clients } = this.#target;
+    const { clients, commands } = this.#target;
+    await this.#during(commands.verify());
     const writes = [...clients.writes];
     const finished = (await this.#readRestores()).history ?? [];
     const failed = finished.find(

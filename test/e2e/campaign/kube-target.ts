@@ -10,18 +10,19 @@ import { CLAIM, SECRET, STATEFUL_SET } from '../../../src/resources/kubernetes-r
 import { PORTS } from '../../../src/resources/ports.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
 import { COMPARED_KINDS, compareMembers, compareObjects } from '../../campaign/compare-objects.ts';
-import type { Fault } from '../../campaign/draw-campaign.ts';
+import type { Command, Fault } from '../../campaign/draw-campaign.ts';
 import { PASSWORD_SECRET, SIGNING_KEY_SECRET } from '../../campaign/field-generators.ts';
 import { Finding, type Member, type Snapshot, type Target } from '../../campaign/target.ts';
 import { checkHistory } from '../../scenario/histories/check-history.ts';
 import type { AnyModel } from '../../support/any-object.ts';
-import { applyBackup, beginRestore } from '../support/backup-steps.ts';
+import { applyBackup, backUp, beginRestore } from '../support/backup-steps.ts';
 import type { Kubectl } from '../support/kubectl.ts';
 import { clusterOf, manifestOf } from '../support/test-cluster.ts';
 import type { Testbed, TestNamespace } from '../support/testbed.ts';
 import { CampaignClients } from './campaign-clients.ts';
 import { checkWrites } from './check-writes.ts';
 import { injectFault, platform } from './inject-fault.ts';
+import { PluginCommands } from './plugin-commands.ts';
 
 const NAME = 'demo';
 const PROBE_MS_MAX = 1_500;
@@ -31,6 +32,7 @@ const REPLICATION_MS = 5_000;
 
 export class KubeTarget implements Target {
   readonly clients = new CampaignClients();
+  readonly commands: PluginCommands;
   readonly log: (line: string) => void;
   readonly #testbed: Testbed;
   readonly #space: TestNamespace;
@@ -48,6 +50,12 @@ export class KubeTarget implements Target {
     this.#space = { ...space, kubectl: retrying(space.kubectl, testbed.signal) };
     this.#twin = { ...twin, kubectl: retrying(twin.kubectl, testbed.signal) };
     this.log = log;
+    this.commands = new PluginCommands({
+      namespace: space.namespace,
+      clients: this.clients,
+      log,
+      signal: testbed.signal,
+    });
     space.view.onSeen(({ kind, name, change, object }) =>
       change === 'removed'
         ? this.#watched.delete(`${kind}/${name}`)
@@ -101,7 +109,8 @@ export class KubeTarget implements Target {
       claims,
       voters: this.clients.voters,
       backups: this.#listed.get(ETCD_BACKUP) ?? [],
-      restores: this.#listed.get(ETCD_RESTORE) ?? [],
+      // A restore of keys excuses no outage, and discards no write.
+      restores: (this.#listed.get(ETCD_RESTORE) ?? []).filter(({ spec }) => spec.keys === undefined),
       credentialsProblem: isCurrent ? this.clients.error : 'the published certificate was not renewed',
       isOpen: this.clients.isOpen,
       platformFault: platform.fault,
@@ -142,6 +151,13 @@ export class KubeTarget implements Target {
     return true;
   }
 
+  start(command: Command, members: readonly Member[]): Promise<boolean> {
+    return this.commands.start(command, members, async (name) => {
+      await backUp(clusterOf(this.#testbed, this.#space, NAME), name);
+      return [`--backup=${name}`];
+    });
+  }
+
   inject(fault: Fault, victims: readonly Member[]): ReturnType<Target['inject']> {
     if (fault === 'loseQuorum') {
       this.#requestedMs.set('', [...(this.#requestedMs.get('') ?? []), Date.now() - REPLICATION_MS]);
@@ -166,6 +182,7 @@ export class KubeTarget implements Target {
   }
 
   async verify(snapshot: Snapshot): Promise<void> {
+    await this.commands.verify();
     const writes = [...this.clients.writes];
     const stored = await this.eventually(() => this.clients.readAll());
     checkWrites(writes, stored, snapshot.restores, ({ spec, metadata }) => {

@@ -57,7 +57,7 @@ function testSecurity(): void {
 
       const terminal = openTerminal(testbed, testbed.folder);
       const etcdctl = (words: string) =>
-        terminal.type(`kubectl etcd -n ${space.namespace} etcdctl ${NAME} -- ${words}`);
+        terminal.type(`kubectl etcd -n ${space.namespace} shell ${NAME} -- ${words}`);
       assert.match(await etcdctl('get greeting'), /hello/);
       await etcdctl('user add root:secret');
       await etcdctl('auth enable');

@@ -5,42 +5,17 @@ import { valueAt } from '../../../src/api/validation/value-at-field-path.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
 import { runCommands } from '../support/manual-page.ts';
-import { actOnNode } from '../support/nodes.ts';
+import { actOnNode, chooseVictim } from '../support/nodes.ts';
 import { messageIfTrue } from '../support/restore-steps.ts';
 import { readRunFacts } from '../support/run-facts.ts';
 import { seconds } from '../support/seconds.ts';
 import { applyCluster } from '../support/test-cluster.ts';
-import type { Testbed } from '../support/testbed.ts';
 import { untilObject } from '../support/watch-object.ts';
 
 const OPTIONS = {
   minutes: 15,
   skip: readRunFacts().nodectl === undefined ? 'QUORATE_E2E_NODECTL is not set' : undefined,
 };
-
-/** Returns a node without the operator, and the other nodes. All nodes are usable again after `await using`. */
-async function chooseVictim({ kubectl, facts }: Testbed) {
-  const nodes = (await kubectl.must(['get', 'nodes', '--output=jsonpath={.items[*].metadata.name}'])).split(
-    ' ',
-  );
-  const used = await kubectl.must([
-    'get',
-    'pods',
-    `--namespace=${facts.deployment?.namespace}`,
-    '--output=jsonpath={..nodeName}',
-  ]);
-  const name = nodes.findLast((node) => !used.includes(node)) ?? assert.fail();
-  return {
-    name,
-    others: nodes.filter((node) => node !== name),
-    [Symbol.asyncDispose]: async () => {
-      actOnNode(facts, name, 'start');
-      await kubectl.must(['uncordon', ...nodes]);
-      await kubectl.run(['taint', 'nodes', '--all', 'dedicated-']);
-      await kubectl.must(['wait', `node/${name}`, '--for=condition=Ready', '--timeout=50s']);
-    },
-  };
-}
 
 e2eTest(
   'backups continue on another node after the node of their Pods has died',
@@ -109,7 +84,7 @@ e2eTest(
     await untilNewer('etcdbackup', 'often', 'status.lastSuccessfulTime');
     await untilNewer('cronjob', `${NAME}-backup`, 'status.lastSuccessfulTime');
 
-    const advice = new RegExp(`Node ${victim.name} is not responding.*out-of-service`);
+    const advice = new RegExp(`Node ${victim.name} is not responding.*kubectl etcd replace demo`);
     const member = cluster.pods().find(({ node }) => node === victim.name)?.name;
     assert.match(messageIfTrue(cluster, 'Degraded') ?? '', advice);
     assert.match(cluster.status().members?.find(({ name }) => name === member)?.message ?? '', advice);
@@ -132,14 +107,12 @@ e2eTest(
     );
 
     for (const member of ['demo-2', 'demo-1']) {
-      const pattern = new RegExp(`\`(kubectl [^\`]*pod/${member}[^\`]*)\``);
-      await runCommands(
-        testbed,
-        await view.until(
-          `the status says how to move ${member}`,
-          () => pattern.exec(messageIfTrue(cluster, 'QuorumConcentrated') ?? '')?.[1],
-        ),
+      const pattern = new RegExp(`\`(kubectl etcd replace demo ${member} [^\`]*)\``);
+      const command = await view.until(
+        `the status says how to move ${member}`,
+        () => pattern.exec(messageIfTrue(cluster, 'QuorumConcentrated') ?? '')?.[1],
       );
+      await runCommands(testbed, `${command} --yes`);
       await view.until(
         `${member} has moved`,
         () => view.pod(member)?.ready && view.pod(member)?.node !== victim.name,

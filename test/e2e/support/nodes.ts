@@ -1,6 +1,8 @@
 /** Stops, starts and partitions nodes with the command in QUORATE_E2E_NODECTL. */
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
+import type { Testbed } from './testbed.ts';
 
 export type NodeAction = 'stop' | 'start' | 'cut' | 'heal';
 
@@ -33,4 +35,28 @@ export function nodeCommand(
     word.replaceAll('{node}', node).replaceAll('{number}', number).replaceAll('{action}', action),
   );
   return filled.join() === template.join() ? [...filled, node, action] : filled;
+}
+
+/** Returns a node without the operator, and the other nodes. All nodes are usable again after `await using`. */
+export async function chooseVictim({ kubectl, facts }: Testbed) {
+  const nodes = (await kubectl.must(['get', 'nodes', '--output=jsonpath={.items[*].metadata.name}'])).split(
+    ' ',
+  );
+  const used = await kubectl.must([
+    'get',
+    'pods',
+    `--namespace=${facts.deployment?.namespace}`,
+    '--output=jsonpath={..nodeName}',
+  ]);
+  const name = nodes.findLast((node) => !used.includes(node)) ?? assert.fail();
+  return {
+    name,
+    others: nodes.filter((node) => node !== name),
+    [Symbol.asyncDispose]: async () => {
+      actOnNode(facts, name, 'start');
+      await kubectl.must(['uncordon', ...nodes]);
+      await kubectl.run(['taint', 'nodes', '--all', 'dedicated-']);
+      await kubectl.must(['wait', `node/${name}`, '--for=condition=Ready', '--timeout=50s']);
+    },
+  };
 }

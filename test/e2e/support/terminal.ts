@@ -9,7 +9,7 @@ import { createKubectl } from './kubectl.ts';
 import type { Testbed } from './testbed.ts';
 
 /** The plugin is bundled together with the image. */
-const PLUGIN = join(import.meta.dirname, '..', '..', '..', 'dist', 'bin', 'kubectl-etcd.cjs');
+export const PLUGIN = join(import.meta.dirname, '..', '..', '..', 'dist', 'bin', 'kubectl-etcd.cjs');
 /** Long enough for a command that waits for a recovery to finish. */
 const COMMAND_MS_MAX = 5 * 60_000;
 

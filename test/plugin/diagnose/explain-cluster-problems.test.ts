@@ -101,7 +101,7 @@ describe('the first line names the cause and the next command', () => {
     ],
     'a lost node': [
       { pods: [anInspectedPod(0), anInspectedPod(1), anInspectedPod(2, { ready: false, isNodeLost: true })] },
-      'demo-2: Node node2 is not responding. Next: kubectl describe node node2',
+      'demo-2: Node node2 is not responding. Next: kubectl etcd -n prod replace demo demo-2',
     ],
     'permanent quorum loss': [
       {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { buildEtcdctlPod, etcdctlCommand } from '../../../src/plugin/operations/etcdctl.ts';
+import { etcdctlCommand } from '../../../src/plugin/operations/etcdctl.ts';
+import { templateOf } from '../../../src/plugin/operations/temporary-pod.ts';
 import { aCondition, anExamination, anInspectedPod } from '../../support/examination-fixture.ts';
 
 const TLS = { client: 'tls', peer: 'tls' } as const;
@@ -22,7 +23,14 @@ describe('etcdctl', () => {
 
   it('uses the certificate of the agents if authentication is enabled, so that no password is on a command line', () => {
     const seen = anExamination({ status: { conditions: [aCondition('AuthReady', 'True', 'AuthEnabled')] } });
-    const { volumes } = Object(buildEtcdctlPod(seen, anInspectedPod(0, { tls: TLS })).spec);
+    const { volumes } = Object(
+      templateOf(seen, anInspectedPod(0, { tls: TLS }), { task: 'etcdctl', image: '' }).spec,
+    );
     assert.match(volumes[0].projected.sources[0].secret.name, /^demo-agent/);
+    assert.ok(
+      etcdctlCommand(anInspectedPod(0, { tls: TLS }), [], [], 'agent').includes(
+        '--key=/etc/quorate/tls/agent/tls.key',
+      ),
+    );
   });
 });

@@ -19,7 +19,7 @@ variables:
   - name: isRestore
     expression: request.kind.kind == 'EtcdRestore' && oldObject == null
   - name: isReplace
-    expression: has(object.spec.restoreType) && object.spec.restoreType == 'Replace'
+    expression: has(object.spec.restoreType) && object.spec.restoreType != 'New'
   - name: isRun
     expression: oldObject == null && !has(object.spec.schedule) && has(object.metadata.annotations) &&
       'etcd.etcd.io/job' in object.metadata.annotations &&
@@ -39,7 +39,8 @@ validations:
   - expression: "!variables.isRestore || !variables.isReplace ||
       authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec\
       .clusterName).check('patch').allowed()"
-    message: a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster
+    message: a restore of type Replace or Keys changes an EtcdCluster, so you need the permission to patch that
+      EtcdCluster
     reason: Forbidden
   - expression: "!variables.isRestore || !has(object.spec.restoreSecrets) || !object.spec.restoreSecrets ||
       (has(object.spec.dryRun) && object.spec.dryRun) ||

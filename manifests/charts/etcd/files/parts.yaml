@@ -1364,6 +1364,72 @@ jobs:
             effect: "NoExecute"
             tolerationSeconds: 15
     completionMode: "Indexed"
+  tool:
+    activeDeadlineSeconds: 21600
+    template:
+      metadata:
+        labels: {}
+        annotations:
+          kubectl.kubernetes.io/default-container: "job"
+      spec:
+        restartPolicy: "Never"
+        serviceAccountName: ""
+        automountServiceAccountToken: false
+        enableServiceLinks: false
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 65532
+          runAsGroup: 65532
+          fsGroup: 65532
+          fsGroupChangePolicy: "OnRootMismatch"
+          seccompProfile:
+            type: "RuntimeDefault"
+        containers:
+          - name: "job"
+            image: "set by the templates"
+            imagePullPolicy: "IfNotPresent"
+            command:
+              - "/usr/local/bin/node"
+              - "--max-semi-space-size=1"
+              - "--scavenger-max-new-space-capacity-mb=1"
+              - "--optimize-for-size"
+              - "/app/bin/backup.cjs"
+              - "job"
+            env:
+              - name: "QUORATE_POD_NAME"
+                valueFrom:
+                  fieldRef:
+                    fieldPath: "metadata.name"
+            resources:
+              requests:
+                cpu: "100m"
+                memory: "256Mi"
+              limits:
+                memory: "1Gi"
+            volumeMounts:
+              - name: "work"
+                mountPath: "/work"
+            terminationMessagePolicy: "FallbackToLogsOnError"
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities:
+                drop:
+                  - "ALL"
+        volumes:
+          - name: "work"
+            emptyDir: {}
+        terminationGracePeriodSeconds: 0
+        tolerations:
+          - key: "node.kubernetes.io/not-ready"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+          - key: "node.kubernetes.io/unreachable"
+            operator: "Exists"
+            effect: "NoExecute"
+            tolerationSeconds: 15
+    completionMode: "Indexed"
   prepare:
     activeDeadlineSeconds: 300
     podFailurePolicy:

@@ -1,11 +1,11 @@
-{{/* The spec of a Job. Takes `root`, `task`, which is prepare, setup, backup or defrag, and optionally `revision`. */}}
+{{/* The spec of a Job. Takes `root`, `task`, which is prepare, setup, backup, defrag, restore-keys or tool, and optionally `revision`. */}}
 {{- define "quorate.job" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $name := include "quorate.fullname" $root -}}
 {{- $parts := deepCopy (pick $root.Parts "jobs" "tlsVolumes" "storeSecrets" "paths") -}}
-{{- $restores := and (eq .task "setup") (not (empty $values.restore.name)) -}}
-{{- $job := get $parts.jobs ($restores | ternary "restore" (eq .task "prepare" | ternary "prepare" "plain")) -}}
+{{- $restores := or (eq .task "restore-keys") (and (eq .task "setup") (not (empty $values.restore.name))) -}}
+{{- $job := get $parts.jobs ($restores | ternary "restore" (hasKey $parts.jobs .task | ternary .task "plain")) -}}
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
 {{- range concat ($spec.initContainers | default list) $spec.containers }}{{ if $values.jobs.resources }}{{ $_ := set . "resources" $values.jobs.resources }}{{ end }}{{ end -}}
@@ -25,7 +25,7 @@
 {{- /* The labels differ from those of the operator's Jobs, because an operator would clean up such Pods. */ -}}
 {{- $labels := dict "app.kubernetes.io/name" (printf "etcd-%s" .task) "app.kubernetes.io/instance" $root.Release.Name "etcd.etcd.io/chart-job" $name (printf "%s-client" $name) "true" -}}
 {{- $_ := set $job.template "metadata" (dict "labels" (merge $labels $own.podLabels $values.jobs.podLabels $values.commonLabels) "annotations" (merge dict $own.podAnnotations $values.jobs.podAnnotations $job.template.metadata.annotations)) -}}
-{{- $account := printf "%s-%s" $name .task -}}
+{{- $account := printf "%s-%s" $name (get (dict "restore-keys" "backup" "tool" "setup") .task | default .task) -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
 {{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision "isHook" (eq .task "prepare")))) -}}

@@ -1,6 +1,8 @@
 {{- include "quorate.init" . -}}
-{{- if .Values.backup.schedule }}
+{{- if include "quorate.store" . }}
 {{ include "quorate.account" (dict "root" . "task" "backup" "otherAccount" .Values.backup.serviceAccountName) }}
+{{- end }}
+{{- if .Values.backup.schedule }}
 ---
 apiVersion: batch/v1
 kind: CronJob

@@ -13,7 +13,7 @@ import {
   leaderIdOf,
   servesClients,
 } from '../../../../cluster/members/member-health.ts';
-import { findConcentration, moveCommand } from '../../../../cluster/members/member-nodes.ts';
+import { findConcentration, replaceCommandOf } from '../../../../cluster/members/member-nodes.ts';
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import { patchCommand } from '../../../../resources/diagnosis/patch-command.ts';
 import { COMPACTION_PATCH } from '../../../../resources/diagnosis/suggested-spec-patches.ts';
@@ -237,13 +237,13 @@ function compactsAutomatically({ etcd }: EtcdClusterSpec): boolean {
 
 /** Returns the QuorumConcentrated verdict, which exists only while it is true. */
 function concentrationVerdict(observed: ObservedCluster): Verdict | undefined {
-  const { cluster, pods, nodes = [], claims } = observed;
+  const { cluster, pods, nodes = [] } = observed;
   const found = pods.length === desiredSizeOf(observed) ? findConcentration(pods, nodes) : undefined;
   if (found === undefined) {
     return undefined;
   }
 
-  const command = moveCommand(`kubectl --namespace ${cluster.metadata.namespace}`, found.member, claims);
+  const command = replaceCommandOf(cluster, found.member.name);
   const remedy =
     healthGapsOf(observed).length === 0 && !isMigrating(observed)
       ? `To move ${found.member.name}, which then gets its data from the other members, run \`${command}\`.`

@@ -1,0 +1,171 @@
+/**
+ * Measures what fills a snapshot. The first pass counts the revisions of each key, and estimates the size of each prefix.
+ * The second pass then knows which revisions are current, and which prefixes are large enough to be summed exactly.
+ */
+
+import { stat } from 'node:fs/promises';
+import { walkBoltLeaves } from '../../adapters/etcd/read-bbolt-bucket.ts';
+import { readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
+import { type StoredRevision, walkStoredRevisions } from '../../adapters/etcd/walk-stored-revisions.ts';
+import { escapeKey } from '../../model/escape-key.ts';
+import { PrefixSketch, Ranking, RevisionCounts, RollingHash } from './key-tables.ts';
+import type { PrefixUsage, UsageOptions, UsageReport } from './usage-report.ts';
+
+/** Smaller prefixes are not listed. */
+const SHARE_MIN = 0.001;
+const CHILDREN_MAX = 10;
+const PERCENT_STEP = 10;
+/** A snapshot ends with a hash after its last page. */
+const PAGE_ALIGNMENT = 512;
+
+type Node = {
+  readonly prefix: Buffer;
+  readonly children: Map<number, Node>;
+  keys: number;
+  liveBytes: number;
+  historyBytes: number;
+};
+
+/** @throws Error if the file is not an etcd database */
+export async function measureUsage(
+  file: string,
+  options: UsageOptions,
+  onProgress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<UsageReport> {
+  const { size } = await stat(file);
+  let readBytes = 0;
+  let shown = -1;
+  const afterPage = (bytes: number): void => {
+    readBytes += bytes;
+    const percent = Math.floor(((readBytes / size / 2) * 100) / PERCENT_STEP) * PERCENT_STEP;
+    if (percent !== shown) {
+      shown = percent;
+      onProgress(`Reading the keys: ${percent}%`);
+    }
+  };
+
+  const tally = new Tally(options);
+  const keyPageBytes = await walkStoredRevisions(file, (stored) => tally.count(stored), signal, afterPage);
+  await walkStoredRevisions(file, (stored) => tally.sum(stored), signal, afterPage);
+
+  const databaseBytes = size - (size % PAGE_ALIGNMENT);
+  const leaseBytes = await walkBoltLeaves(file, 'lease', () => undefined, signal);
+  const inUseBytes = Math.min(databaseBytes, keyPageBytes + leaseBytes);
+  const { compactRevision } = await readDatabaseProgress(file);
+  const { root, totalBytes, largest, rewritten } = tally;
+  const { keys, liveBytes, historyBytes, children } = usageOf(root, totalBytes * SHARE_MIN);
+  return {
+    revision: Math.max(1, tally.revision, Number(compactRevision)),
+    databaseBytes,
+    inUseBytes,
+    keys,
+    liveBytes,
+    historyBytes,
+    freedByDefragmentationBytes: databaseBytes - inUseBytes,
+    freedByCompactionBytes: Math.round((keyPageBytes * historyBytes) / Math.max(1, totalBytes)),
+    prefixes: [...children],
+    largestKeys: largest.entries.map(({ key, score }) => ({ key: escapeKey(key), bytes: score })),
+    mostRewrittenKeys: rewritten.entries.map(({ key, score }) => ({ key: escapeKey(key), revisions: score })),
+  };
+}
+
+class Tally {
+  readonly root = nodeOf(Buffer.alloc(0));
+  readonly largest = new Ranking();
+  readonly rewritten = new Ranking();
+  totalBytes = 0;
+  revision = 0;
+  readonly #options: UsageOptions;
+  readonly #hash = new RollingHash();
+  readonly #counts = new RevisionCounts();
+  readonly #sketch = new PrefixSketch();
+  /** The root, and the large prefixes of the current key. */
+  readonly #path: Node[] = [this.root];
+
+  constructor(options: UsageOptions) {
+    this.#options = options;
+  }
+
+  count({ page, keyStart, keyEnd, bytes, revision }: StoredRevision): void {
+    const { separator, depth } = this.#options;
+    const hash = this.#hash;
+    hash.reset();
+    for (let at = keyStart, level = 0; at < keyEnd; at++) {
+      const byte = page[at] ?? 0;
+      hash.add(byte);
+      if (byte === separator && at > keyStart && level++ < depth) {
+        this.#sketch.add(hash, bytes);
+      }
+    }
+
+    this.#counts.add(hash);
+    this.totalBytes += bytes;
+    this.revision = revision;
+  }
+
+  sum(stored: StoredRevision): void {
+    const levels = this.#descend(stored);
+    const revisions = this.#counts.totalOf(this.#hash);
+    const isLive = this.#counts.take(this.#hash) === 0 && !stored.isDeletion;
+
+    for (let level = 0; level < levels; level++) {
+      const node = this.#path[level] ?? this.root;
+      node.keys += Number(isLive);
+      node.liveBytes += isLive ? stored.bytes : 0;
+      node.historyBytes += isLive ? 0 : stored.bytes;
+    }
+    if (revisions > 1 && this.rewritten.accepts(revisions)) {
+      this.rewritten.add(stored.key, revisions);
+    }
+    if (isLive && this.largest.accepts(stored.bytes)) {
+      this.largest.add(stored.key, stored.bytes);
+    }
+  }
+
+  /** Hashes the key, fills `#path`, and returns its length. */
+  #descend({ page, keyStart, keyEnd }: StoredRevision): number {
+    const { separator, depth } = this.#options;
+    const hash = this.#hash;
+    let parent: Node | undefined = this.root;
+    let levels = 1;
+    hash.reset();
+
+    for (let at = keyStart; at < keyEnd; at++) {
+      const byte = page[at] ?? 0;
+      hash.add(byte);
+      if (byte !== separator || at === keyStart || parent === undefined) {
+        continue;
+      }
+      if (levels > depth || this.#sketch.upperBoundOf(hash) < this.totalBytes * SHARE_MIN) {
+        parent = undefined;
+        continue;
+      }
+      const known: Node | undefined = parent.children.get(hash.id);
+      const node: Node = known ?? nodeOf(Buffer.from(page.subarray(keyStart, at + 1)));
+      if (known === undefined) {
+        parent.children.set(hash.id, node);
+      }
+      this.#path[levels++] = node;
+      parent = node;
+    }
+    return levels;
+  }
+}
+
+function nodeOf(prefix: Buffer): Node {
+  return { prefix, children: new Map(), keys: 0, liveBytes: 0, historyBytes: 0 };
+}
+
+function usageOf({ prefix, children, ...totals }: Node, bytesMin: number): PrefixUsage {
+  const bytesOf = ({ liveBytes, historyBytes }: Node): number => liveBytes + historyBytes;
+  return {
+    prefix: escapeKey(prefix),
+    ...totals,
+    children: [...children.values()]
+      .filter((child) => bytesOf(child) >= bytesMin)
+      .toSorted((a, b) => bytesOf(b) - bytesOf(a))
+      .slice(0, CHILDREN_MAX)
+      .map((child) => usageOf(child, bytesMin)),
+  };
+}

@@ -1,0 +1,118 @@
+/** Runs a restore of type Keys. It changes no member, so it needs no state machine: the status shows whether its Job has finished. */
+
+import type { RestoreKeys, RestorePhase } from '../../api/types/etcd-restore.ts';
+import type { Objection } from '../../model/restore/preflight-checks.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+import { KEYS_FINISHED } from '../../resources/restore/restore-keys-request.ts';
+import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
+import { operationIdOf } from '../backup/safety-backup-status.ts';
+import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import type { RestoreDeps } from './controller-dependencies.ts';
+import { findBackup } from './gather-state-machine-input.ts';
+import { resolveRestore } from './resolve-restore-job-inputs.ts';
+import { observeRestoreJob, STARTING_JOB, startJob, stopJob } from './restore-jobs.ts';
+import type { DesiredRestoreStatus } from './restore-status.ts';
+
+/** The phase for each reason that the Job reports while it works. */
+const PHASES: Readonly<Record<string, RestorePhase>> = {
+  Downloading: 'Downloading',
+  RestoringKeys: 'Restoring',
+};
+
+export async function reconcileKeysRestore(
+  deps: RestoreDeps,
+  restore: CachedRestore,
+  keys: RestoreKeys,
+  signal: AbortSignal,
+): Promise<Objection | DesiredRestoreStatus> {
+  const { namespace, uid, spec, status } = restore;
+  if (status.job?.reason === KEYS_FINISHED) {
+    return { phase: 'Completed', reason: spec.dryRun ? 'DryRun' : 'Completed', message: status.job.message };
+  }
+
+  const observed = deps.observe(`${namespace}/${spec.clusterName}`);
+  if (observed === undefined) {
+    return { reason: 'ClusterMissing', message: `The EtcdCluster ${spec.clusterName} does not exist.` };
+  }
+  const source = await findBackup(deps, restore, signal);
+  if (source === undefined || 'reason' in source) {
+    return source ?? { reason: 'SpecInvalid', message: 'A restore of keys needs a backup.', isFinal: true };
+  }
+  const base = resolveRestore({
+    restore,
+    active: { uid, revisionFloor: 0 },
+    observed,
+    source,
+    settings: deps.settings,
+  });
+  if (typeof base === 'string') {
+    return { reason: 'PodWaits', message: base };
+  }
+
+  const clusterId = spec.clusterID ?? observed.cluster.status?.clusterID;
+  const resolved = { ...base, isReplacing: true, keys: { ...keys, dryRun: spec.dryRun === true, clusterId } };
+  const job = await observeRestoreJob(deps, { restore, active: {}, resolved, nowMs: observed.nowMs }, signal);
+  if (job.kind === 'failed') {
+    return { ...job.failure, phase: 'Failed' };
+  }
+  if (job.kind === 'working') {
+    return { ...job.progress, phase: PHASES[job.progress.reason] ?? 'Pending' };
+  }
+  if (job.kind !== 'absent') {
+    await stopJob(deps, restore, signal);
+    return { ...STARTING_JOB, phase: 'Pending' };
+  }
+
+  const obstacle = findObstacle(observed) ?? (await backUpFirst(deps, restore, observed, signal));
+  return obstacle ?? { ...(await startJob(deps, resolved, signal)), phase: 'Pending' };
+}
+
+function findObstacle({ name, record, statefulSet }: ClusterObservation): Objection | undefined {
+  if (record.kind !== 'present' || record.record.phase !== 'Formed') {
+    return { reason: 'ClusterForming', message: `Waiting for ${name} to form.` };
+  }
+  if (record.restores?.active !== undefined) {
+    return {
+      reason: 'AnotherRestore',
+      message: `Waiting for the restore ${record.restores.active.name} to finish.`,
+    };
+  }
+  return statefulSet?.replicas === 0
+    ? { reason: 'ClusterHibernated', message: `${name} is hibernated. Raise spec.size to start it.` }
+    : undefined;
+}
+
+/** Unlike a full restore, this one keeps no old data on the volumes, so it never continues without the backup. */
+async function backUpFirst(
+  deps: RestoreDeps,
+  { uid, spec }: CachedRestore,
+  observed: ClusterObservation,
+  signal: AbortSignal,
+): Promise<Objection | undefined> {
+  if (spec.dryRun || !(spec.keys?.overwrite || spec.keys?.delete)) {
+    return undefined;
+  }
+
+  const { namespace, name: cluster, nowMs } = observed;
+  const request = {
+    namespace,
+    cluster,
+    nowMs,
+    operationId: operationIdOf('before-restore', uid),
+    isBeforeRestore: true,
+  } as const;
+  const ensure = (templateName: string | undefined) =>
+    ensureSafetyBackup({ ...deps, observed }, { ...request, templateName }, signal);
+  const backup =
+    (await ensure(undefined)) ?? (spec.backupName === undefined ? undefined : await ensure(spec.backupName));
+
+  if (backup?.kind === 'complete') {
+    return undefined;
+  }
+  if (backup?.kind === 'under-way') {
+    return { reason: 'BackingUp', message: 'Backing up the cluster before keys are overwritten or deleted.' };
+  }
+  const why = backup?.why ?? 'no scheduled EtcdBackup says where to store it';
+  const message = `Nothing was changed, because the cluster could not be backed up first: ${why.replace(/\.$/, '')}. Repair the backups, or restore only the missing keys.`;
+  return { reason: 'JobFailed', message, isFinal: true };
+}

@@ -1,0 +1,197 @@
+/** Replaces one member and its volume. The agent in the new Pod removes the old member from etcd, and joins as a learner. */
+
+import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { takeDownMember, whyReplacementMayNotStart } from '../../cluster/take-down-member.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
+import { quorumOf } from '../../model/member.ts';
+import type { PeerLinks } from '../../model/peer-links.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import { CLUSTER_LABEL } from '../../resources/labels.ts';
+import { claimNameOf, objectNamesOf } from '../../resources/object-names.ts';
+import { readRecord, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
+import { pause } from '../../runtime/abort-signals.ts';
+import { type CommandContext, checkedApi, explainFailure, tryList } from '../checked-api.ts';
+import type { InspectedPod } from '../inspect/observed-cluster-state.ts';
+import { readPods } from '../inspect/parse-cluster-and-pods.ts';
+import { askForLinks, askWhetherServing, readAgentStatus } from '../inspect/query-agents.ts';
+import { PluginError } from '../plugin-error.ts';
+
+/** Each function asks a member now. */
+export type MemberQueries = {
+  serves(member: string): Promise<boolean>;
+  links(member: string): Promise<PeerLinks | undefined>;
+  status(member: string): Promise<AgentStatus | undefined>;
+};
+
+type Request = {
+  readonly member: string;
+  readonly others: readonly string[];
+  readonly replacementProblem: string | undefined;
+};
+
+/**
+ * Calls `stop` if the others have a quorum without the member. Otherwise, returns why not, as a clause. A member that is
+ * down already needs no more than that quorum, so that two lost members of five can both be replaced.
+ */
+export async function stopIfSafe(
+  { member, others, replacementProblem }: Request,
+  queries: MemberQueries,
+  stop: () => Promise<void>,
+): Promise<string | undefined> {
+  const [isServing, ...answers] = await Promise.all([member, ...others].map((name) => queries.serves(name)));
+  const serving = others.filter((_, index) => answers[index]);
+  const list = serving[0] === undefined ? undefined : (await queries.status(serving[0]))?.members;
+  if (list === undefined) {
+    return others.length === 0 ? 'it has the only copy of the data' : 'no other member serves';
+  }
+
+  const voters = list.filter(({ role }) => role !== 'Learner');
+  const remaining = voters.map(({ name }) => name).filter((name) => serving.includes(name));
+  if (remaining.length < quorumOf(voters.length)) {
+    return `a quorum needs ${quorumOf(voters.length)} of the ${voters.length} voters, and only ${remaining.join(', ')} would serve`;
+  }
+
+  const needed = isServing ? voters.map(({ name, peerUrl }) => name || peerUrl) : remaining;
+  const result = await takeDownMember(
+    { member, voters: needed, isNeeded: true, replacementProblem },
+    { ...queries, stop },
+  );
+  return 'awaited' in result ? `it has to wait for ${result.awaited}` : undefined;
+}
+
+export type ReplacedMember = {
+  readonly member: string;
+  readonly previousNode: string | undefined;
+  readonly node: string | undefined;
+  /** The member ID of the replacement. */
+  readonly id: string | undefined;
+};
+
+/**
+ * Deletes the volume and the Pod of a member, and returns when the replacement serves. `uid` is that of the Pod that the
+ * user has confirmed.
+ * @throws PluginError CLUSTER_NOT_WHOLE
+ */
+export async function replaceMember(
+  context: CommandContext,
+  cluster: string,
+  { name: member, uid, ordinal }: InspectedPod,
+  onProgress: (text: string) => void,
+): Promise<ReplacedMember> {
+  const { namespace } = context;
+  const api = checkedApi(context);
+  onProgress('Asking the other members');
+  const [livePods, set, liveRecord, claim] = await Promise.all([
+    api.list(POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${cluster}` }),
+    api.find(STATEFUL_SET, { namespace, name: cluster }),
+    api.find(CONFIG_MAP, { namespace, name: objectNamesOf(cluster).formation }),
+    api.find(CLAIM, { namespace, name: claimNameOf(cluster, ordinal) }),
+  ]);
+  const pods = readPods(cluster, livePods);
+  const old = pods.find((pod) => pod.uid === uid);
+  const statefulSet = readStatefulSet(set);
+  const record = readRecord(liveRecord);
+
+  const refuse = (why: string): never => {
+    const message = `${member} was not replaced, because ${why}. Nothing was changed. Run \`kubectl etcd why ${cluster} -n ${namespace}\` for details.`;
+    throw new PluginError('CLUSTER_NOT_WHOLE', message);
+  };
+  if (old === undefined || ordinal >= (statefulSet?.replicas ?? 0)) {
+    return refuse(old === undefined ? 'its Pod was re-created meanwhile' : 'a scale-down is removing it');
+  }
+  if (record.kind === 'present' && record.restores?.active !== undefined) {
+    return refuse('a restore is running');
+  }
+
+  const request = {
+    member,
+    others: pods.filter((pod) => pod !== old && !pod.deleting).map(({ name }) => name),
+    replacementProblem: old.ready ? whyReplacementMayNotStart({ statefulSet, pods }, false) : undefined,
+  };
+  const why = await stopIfSafe(request, queriesOf(context, pods), () => deleteMember(context, old, claim));
+  return why === undefined ? followReplacement(context, cluster, old, onProgress) : refuse(why);
+}
+
+function queriesOf(context: CommandContext, pods: readonly InspectedPod[]): MemberQueries {
+  const ask = <T>(member: string, query: (context: CommandContext, pod: InspectedPod) => Promise<T>) => {
+    const pod = pods.find(
+      ({ name, podIP, isNodeLost }) => name === member && podIP !== undefined && !isNodeLost,
+    );
+    return pod && query(context, pod);
+  };
+  return {
+    serves: async (member) => (await ask(member, askWhetherServing)) ?? false,
+    links: async (member) => ask(member, askForLinks),
+    status: async (member) => {
+      const answer = await ask(member, readAgentStatus);
+      return answer && 'status' in answer ? answer.status : undefined;
+    },
+  };
+}
+
+/** The PVC goes first, so that the new Pod cannot get it. Kubernetes keeps it until the old Pod is gone. */
+async function deleteMember(
+  context: CommandContext,
+  pod: InspectedPod,
+  claim: LiveObject | undefined,
+): Promise<void> {
+  if (claim !== undefined) {
+    await checkedApi(context).remove(CLAIM, claim);
+  }
+  await deletePod(context, pod);
+}
+
+/** The kubelet of a lost node cannot confirm a deletion. If the old member still runs, etcd rejects it once it is removed. */
+async function deletePod(context: CommandContext, { name, uid, isNodeLost }: InspectedPod): Promise<void> {
+  const { api, namespace, signal } = context;
+  const outcome = await api.remove(
+    POD,
+    { namespace, name },
+    { uid, ...(isNodeLost && { gracePeriodSeconds: 0 }) },
+    signal,
+  );
+  if (outcome.kind !== 'done' && outcome.kind !== 'not-found' && outcome.kind !== 'conflict') {
+    throw await explainFailure(context, { verb: 'delete', type: POD }, outcome);
+  }
+}
+
+const POLL_MS = 1_000;
+/** A learner copies the largest database within this time. */
+const JOIN_MINUTES_MAX = 15;
+
+async function followReplacement(
+  context: CommandContext,
+  cluster: string,
+  old: InspectedPod,
+  onProgress: (text: string) => void,
+): Promise<ReplacedMember> {
+  const { namespace, signal } = context;
+  const { name: member, nodeName: previousNode } = old;
+  const deadlineMs = performance.now() + JOIN_MINUTES_MAX * 60_000;
+
+  for (; performance.now() < deadlineMs; await pause(POLL_MS, signal)) {
+    signal.throwIfAborted();
+    const listed = await tryList(context, POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${cluster}` });
+    const pod = readPods(cluster, listed ?? []).find(({ name }) => name === member);
+    if (pod?.uid === old.uid) {
+      // Kubernetes needs up to a minute to notice that a node is lost.
+      await (pod.isNodeLost ? deletePod(context, pod) : undefined);
+      onProgress(`Waiting for the old Pod on ${previousNode} to stop`);
+      continue;
+    }
+
+    const queries = queriesOf(context, pod === undefined ? [] : [pod]);
+    const status = await queries.status(member);
+    if (pod?.ready && status !== undefined && (await queries.serves(member))) {
+      return { member, previousNode, node: pod.nodeName, id: status.etcd.memberId ?? undefined };
+    }
+    const state = pod?.problem?.message ?? status?.decision.message ?? 'Waiting for the new Pod to start.';
+    onProgress(`${member}: ${state}`);
+  }
+
+  throw new PluginError(
+    'CLUSTER_NOT_WHOLE',
+    `the replacement of ${member} does not serve after ${JOIN_MINUTES_MAX} minutes. It keeps trying to join. Run \`kubectl etcd why ${cluster} -n ${namespace}\` for details.`,
+  );
+}

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { measureCluster } from '../../src/jobs/usage/run-usage.ts';
+import { BUNDLE, runProgram } from '../support/run-program.ts';
+import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
+import { startSingleMember } from './single-member.ts';
+
+const OPTIONS = { depth: 3, separator: '/'.charCodeAt(0) };
+const SECRET = 'value-that-must-not-be-shown';
+
+function assertNear(actual: number, expected: number): void {
+  assert.ok(Math.abs(actual - expected) <= 0.05 * expected + 64 * 1024, `${actual} is not near ${expected}`);
+}
+
+for (const version of TRIED_ETCD_VERSIONS) {
+  test(`the usage of a full etcd ${version} agrees with etcd, and with what the remedies free`, async (t) => {
+    await using etcd = await startSingleMember(t, version, { 'quota-backend-bytes': 16 * 2 ** 20 });
+    const { client, cluster, file } = etcd;
+    for (let index = 0; index < 300; index++) {
+      await client.put(`/registry/pods/team-${index % 3}/pod-${index}`).value(Buffer.alloc(10_000, SECRET));
+    }
+    await client.delete().prefix('/registry/pods/team-2/');
+    await client.put(Buffer.from('binary\u001b[2J\0')).value(Buffer.alloc(50_000));
+    await assert.rejects(async () => {
+      for (;;) {
+        await client.put('/registry/leases/busy').value(Buffer.alloc(20_000));
+      }
+    }, /database space exceeded/);
+
+    const report = await measureCluster(cluster, file, OPTIONS, () => undefined, t.signal);
+    const status = await client.maintenance.status();
+    assert.match(String(Object(status).errors), /NOSPACE/);
+    assert.deepEqual(
+      [report.keys, report.revision, report.databaseBytes],
+      [await client.getAll().count(), Number(status.header.revision), Number(status.dbSize)],
+    );
+    assertNear(report.inUseBytes, Number(Object(status).dbSizeInUse));
+    const [leases, pods] = report.prefixes[0]?.children ?? [];
+    assert.deepEqual(
+      [leases?.prefix, leases?.keys, pods?.prefix, pods?.keys],
+      ['/registry/leases/', 1, '/registry/pods/', 200],
+    );
+    assertNear(pods?.liveBytes ?? 0, 2_000_000);
+    assertNear(pods?.historyBytes ?? 0, 1_000_000);
+    assert.equal(report.largestKeys[0]?.key, String.raw`binary\x1b[2J\x00`);
+    assert.deepEqual(report.mostRewrittenKeys[0], {
+      key: '/registry/leases/busy',
+      revisions: report.revision - 303,
+    });
+
+    await client.kv.compact({ revision: report.revision, physical: true });
+    await client.maintenance.defragment();
+    const freed = report.databaseBytes - Number((await client.maintenance.status()).dbSize);
+    assertNear(report.freedByCompactionBytes + report.freedByDefragmentationBytes, freed);
+
+    const run = (...args: string[]) =>
+      runProgram(BUNDLE, ['ctl', 'usage', '--file', file, ...args], { KUBECONFIG: '/missing' });
+    const [text, json] = await Promise.all([run(), run('-o', 'json')]);
+    assert.match(text.stdout, /█{10}.*├─ \/registry\/leases\/$/m, text.stderr);
+    assert.ok(!`${text.stdout}${json.stdout}`.includes(SECRET) && !text.stdout.includes('\u001b'));
+    assert.deepEqual({ member: 'm0', ...JSON.parse(json.stdout) }, report);
+
+    writeFileSync(file, Buffer.alloc(10_000, 'no database'));
+    assert.match((await run()).stderr, /cannot read .*not a bbolt database/);
+  });
+}
+
+test('the tree stays small if no two keys share a prefix, and an empty etcd has no keys', async (t) => {
+  await using etcd = await startSingleMember(t, TRIED_ETCD_VERSIONS[0] ?? '', { 'max-txn-ops': 10_000 });
+  const measure = () => measureCluster(etcd.cluster, etcd.file, OPTIONS, () => undefined, t.signal);
+  assert.deepEqual([(await measure()).keys, (await measure()).revision], [0, 1]);
+
+  for (let first = 0; first < 100_000; first += 5_000) {
+    const success = Array.from({ length: 5_000 }, (_, index) => ({
+      request_put: { key: Buffer.from(`${first + index}/a/b`) },
+    }));
+    await etcd.client.kv.txn({ success });
+  }
+  const { keys, prefixes, historyBytes } = await measure();
+  assert.deepEqual([keys, prefixes, historyBytes], [100_000, [], 0]);
+});
