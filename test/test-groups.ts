@@ -147,7 +147,7 @@ export const GATE: readonly TestGroup[] = [
           'backups',
           'recovering',
           'chart-release',
-          'exclusive/migrating',
+          'migrating',
         ],
         titles: [
           'a cluster of 3 that is applied becomes available',

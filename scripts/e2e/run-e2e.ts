@@ -112,7 +112,7 @@ async function provideImages(settings: E2eSettings, scratch: string): Promise<st
   layOutImage(folder);
   const image = provideImage(settings, folder);
   await provideEtcd(settings, join(scratch, 'etcd'));
-  if (files.includes('test/e2e/exclusive/etcd-3.4-source.test.ts')) {
+  if (files.includes('test/e2e/etcd-3.4-source.test.ts')) {
     provideEtcd34(settings, join(scratch, 'etcd-3.4'));
   }
   await provideS3(settings, join(scratch, 's3'));

@@ -52,7 +52,7 @@ const TOOLS: readonly TestTool[] = [
   goTool(HELM_3, 'test/e2e/**/{chart-*,campaign-chart.test.ts}'),
   ...[FLUX_HELM_CONTROLLER, FLUX_SOURCE_CONTROLLER].map((tool) => ({
     name: tool.name,
-    files: 'test/e2e/exclusive/chart-flux.test.ts',
+    files: 'test/e2e/chart-flux.test.ts',
     ensure: () => ensureGoModuleTool(tool),
   })),
   {

@@ -1,16 +1,16 @@
 /** Moves a release from Bitnami's layout to the etcd chart, and from the chart to an EtcdCluster, while clients write. */
 
 import assert from 'node:assert/strict';
-import { e2eTest } from '../support/e2e-test.ts';
-import type { Layout } from '../support/foreign-etcd.ts';
-import { BITNAMI, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { writeForeignChart } from '../support/foreign-release.ts';
-import { NAME, openRelease } from '../support/helm-release.ts';
-import { openPage, runCommands } from '../support/manual-page.ts';
-import { assertMoved, membershipOf, TARGET } from '../support/migration-steps.ts';
-import { runPlanUntilPaused } from '../support/printed-plan.ts';
-import { startTokenClient } from '../support/token-client.ts';
-import { startClients } from '../support/unchanged-clients.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import type { Layout } from './support/foreign-etcd.ts';
+import { BITNAMI, ROOT_PASSWORD, startForeignEtcd } from './support/foreign-etcd.ts';
+import { writeForeignChart } from './support/foreign-release.ts';
+import { NAME, openRelease } from './support/helm-release.ts';
+import { openPage, runCommands } from './support/manual-page.ts';
+import { assertMoved, membershipOf, TARGET } from './support/migration-steps.ts';
+import { runPlanUntilPaused } from './support/printed-plan.ts';
+import { startTokenClient } from './support/token-client.ts';
+import { startClients } from './support/unchanged-clients.ts';
 
 const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
 

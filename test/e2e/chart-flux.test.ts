@@ -1,12 +1,12 @@
 /** The etcd chart under Flux's own source-controller and helm-controller. */
 
 import assert from 'node:assert/strict';
-import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from '../support/chart-steps.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { startFlux } from '../support/flux.ts';
-import { NAME, openRelease } from '../support/helm-release.ts';
-import { resourcesWith } from '../support/resources.ts';
-import { startWriter } from '../support/writer.ts';
+import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from './support/chart-steps.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { startFlux } from './support/flux.ts';
+import { NAME, openRelease } from './support/helm-release.ts';
+import { resourcesWith } from './support/resources.ts';
+import { startWriter } from './support/writer.ts';
 
 /** No node has this many CPUs, so a Pod with these resources stays Pending. */
 const UNSCHEDULABLE = { resources: resourcesWith({ cpu: '1000' }) };

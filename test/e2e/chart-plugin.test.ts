@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { pause } from '../../../src/runtime/abort-signals.ts';
-import { applySecret } from '../support/certificate-fixtures.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { NAME, openRelease } from '../support/helm-release.ts';
-import { createKubectl } from '../support/kubectl.ts';
-import { openTerminal } from '../support/terminal.ts';
-import type { Testbed } from '../support/testbed.ts';
+import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
+import { applySecret } from './support/certificate-fixtures.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { NAME, openRelease } from './support/helm-release.ts';
+import { createKubectl } from './support/kubectl.ts';
+import { openTerminal } from './support/terminal.ts';
+import type { Testbed } from './support/testbed.ts';
 
 const DAY_MS = 86_400_000;
 

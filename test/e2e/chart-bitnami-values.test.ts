@@ -1,13 +1,13 @@
 /** The values of the Bitnami chart that change what the Jobs and the agents do. */
 
 import assert from 'node:assert/strict';
-import { STRICT_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
-import { bareContainer, barePod } from '../support/bare-pod.ts';
-import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from '../support/chart-steps.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
-import { openTerminal } from '../support/terminal.ts';
-import type { Testbed } from '../support/testbed.ts';
+import { STRICT_LABEL } from '../../scripts/e2e/strict-namespace.ts';
+import { bareContainer, barePod } from './support/bare-pod.ts';
+import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from './support/chart-steps.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { backupValues, NAME, openRelease } from './support/helm-release.ts';
+import { openTerminal } from './support/terminal.ts';
+import type { Testbed } from './support/testbed.ts';
 
 const PORTS = { client: 4001, peer: 7001, metrics: 9090 };
 const SERVICE_PORT = 8080;

@@ -1,12 +1,12 @@
 /** The ways out: a source that is refused, a migration that is deleted, and a cluster that moves away from quorate. */
 
 import assert from 'node:assert/strict';
-import { HELPER_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { BITNAMI, foreignPodSpec, PLAIN_SET, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { openPage, runCommands } from '../support/manual-page.ts';
-import { membershipOf, TARGET, untilState } from '../support/migration-steps.ts';
-import { applyCluster } from '../support/test-cluster.ts';
+import { HELPER_LABEL } from '../../scripts/e2e/strict-namespace.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { BITNAMI, foreignPodSpec, PLAIN_SET, startForeignEtcd } from './support/foreign-etcd.ts';
+import { openPage, runCommands } from './support/manual-page.ts';
+import { membershipOf, TARGET, untilState } from './support/migration-steps.ts';
+import { applyCluster } from './support/test-cluster.ts';
 
 e2eTest(
   'an unfit source is refused until the spec is corrected, and a deletion leaves it as it was',

@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
-import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { applySecret, newCa } from '../support/certificate-fixtures.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { backupValues, loseVolume, NAME, openRelease } from '../support/helm-release.ts';
-import { resourcesWith } from '../support/resources.ts';
-import type { Testbed } from '../support/testbed.ts';
-import { startWriter } from '../support/writer.ts';
+import { issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
+import { applySecret, newCa } from './support/certificate-fixtures.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { backupValues, loseVolume, NAME, openRelease } from './support/helm-release.ts';
+import { resourcesWith } from './support/resources.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const writerOf = (testbed: Testbed) =>
   startWriter({ testbed, space: testbed.space, name: NAME }, [], `${NAME}-connection`);

@@ -1,15 +1,15 @@
 /** JWTs in an EtcdCluster that has taken over the signing key of its source. */
 
 import assert from 'node:assert/strict';
-import { applySecret } from '../support/certificate-fixtures.ts';
-import { CERTIFICATES_BINDING } from '../support/certificates-binding.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { BITNAMI, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { runCommands } from '../support/manual-page.ts';
-import { TARGET } from '../support/migration-steps.ts';
-import { runPlanUntilPaused } from '../support/printed-plan.ts';
-import { clusterOf } from '../support/test-cluster.ts';
-import { startTokenClient } from '../support/token-client.ts';
+import { applySecret } from './support/certificate-fixtures.ts';
+import { CERTIFICATES_BINDING } from './support/certificates-binding.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { BITNAMI, ROOT_PASSWORD, startForeignEtcd } from './support/foreign-etcd.ts';
+import { runCommands } from './support/manual-page.ts';
+import { TARGET } from './support/migration-steps.ts';
+import { runPlanUntilPaused } from './support/printed-plan.ts';
+import { clusterOf } from './support/test-cluster.ts';
+import { startTokenClient } from './support/token-client.ts';
 
 const OLD = 'etcd-0.etcd-headless';
 const NEW = [0, 1, 2].map((ordinal) => `${TARGET}-${ordinal}.${TARGET}-peer`);

@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ETCD_3_4 } from '../../../scripts/tools/ensure-conda-tool.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { PLAIN_SET, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { runCommands } from '../support/manual-page.ts';
-import { assertMoved, membershipOf, planByPage, readFromVolume, TARGET } from '../support/migration-steps.ts';
-import { startClients } from '../support/unchanged-clients.ts';
+import { ETCD_3_4 } from '../../scripts/tools/ensure-conda-tool.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { PLAIN_SET, startForeignEtcd } from './support/foreign-etcd.ts';
+import { runCommands } from './support/manual-page.ts';
+import { assertMoved, membershipOf, planByPage, readFromVolume, TARGET } from './support/migration-steps.ts';
+import { startClients } from './support/unchanged-clients.ts';
 
 e2eTest(
   'etcd 3.4 refuses members with 3.6, migrates to 3.5, and its snapshot is restored into 3.6',

@@ -1,26 +1,26 @@
 /** Runs the migration page as written for each source, while clients with the old addresses keep working. */
 
 import assert from 'node:assert/strict';
-import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
-import { HELM } from '../../../scripts/tools/go-tools.ts';
-import { CERTIFICATES_BINDING } from '../support/certificates-binding.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { sortWarnings } from '../support/expected-warning.ts';
-import type { ForeignEtcd, Layout } from '../support/foreign-etcd.ts';
-import { BITNAMI, KAMAJI, PLAIN_SET, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { writeForeignChart } from '../support/foreign-release.ts';
-import { runCommands } from '../support/manual-page.ts';
+import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
+import { HELM } from '../../scripts/tools/go-tools.ts';
+import { CERTIFICATES_BINDING } from './support/certificates-binding.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { sortWarnings } from './support/expected-warning.ts';
+import type { ForeignEtcd, Layout } from './support/foreign-etcd.ts';
+import { BITNAMI, KAMAJI, PLAIN_SET, ROOT_PASSWORD, startForeignEtcd } from './support/foreign-etcd.ts';
+import { writeForeignChart } from './support/foreign-release.ts';
+import { runCommands } from './support/manual-page.ts';
 import {
   assertMoved,
   membershipOf,
   planByPage,
   stopNamedMembers,
   TARGET,
-} from '../support/migration-steps.ts';
-import { clusterOf } from '../support/test-cluster.ts';
-import type { Testbed } from '../support/testbed.ts';
-import type { Clients } from '../support/unchanged-clients.ts';
-import { startClients } from '../support/unchanged-clients.ts';
+} from './support/migration-steps.ts';
+import { clusterOf } from './support/test-cluster.ts';
+import type { Testbed } from './support/testbed.ts';
+import type { Clients } from './support/unchanged-clients.ts';
+import { startClients } from './support/unchanged-clients.ts';
 
 type Case = {
   readonly layout: Layout;

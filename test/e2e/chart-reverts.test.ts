@@ -1,11 +1,11 @@
 /** Changes that the etcd chart has accepted can be reverted, and Secrets can arrive in any order. */
 
 import assert from 'node:assert/strict';
-import { applySecret, membersLeaf, newCa } from '../support/certificate-fixtures.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { ATOMIC, backupValues, NAME, openRelease } from '../support/helm-release.ts';
-import { resourcesWith } from '../support/resources.ts';
-import { startWriter } from '../support/writer.ts';
+import { applySecret, membersLeaf, newCa } from './support/certificate-fixtures.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { ATOMIC, backupValues, NAME, openRelease } from './support/helm-release.ts';
+import { resourcesWith } from './support/resources.ts';
+import { startWriter } from './support/writer.ts';
 
 const ROLLED_BACK = /has been rolled back/;
 

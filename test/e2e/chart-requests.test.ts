@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { e2eTest } from '../support/e2e-test.ts';
-import { backupValues, type HelmRelease, NAME, openRelease } from '../support/helm-release.ts';
-import { signalContainer } from '../support/signal-container.ts';
-import { openTerminal } from '../support/terminal.ts';
-import type { Testbed } from '../support/testbed.ts';
-import { startWriter } from '../support/writer.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { backupValues, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
+import { signalContainer } from './support/signal-container.ts';
+import { openTerminal } from './support/terminal.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const SMALLEST = { replicaCount: 1, auth: { rbac: { create: false } } };
 const WAIT = ['--wait', '--wait-for-jobs'];
@@ -178,7 +178,7 @@ function testRestores(): void {
   );
 }
 
-describe('a release of the etcd chart', { concurrency: 2 }, () => {
+describe('a release of the etcd chart', () => {
   testSecurity();
   testRollbacks();
   testRestores();

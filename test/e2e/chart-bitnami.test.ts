@@ -5,21 +5,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
-import { render } from '../../integration/render-etcd-chart.ts';
-import type { BitnamiRelease, OldRelease } from '../support/bitnami-release.ts';
+import { render } from '../integration/render-etcd-chart.ts';
+import type { BitnamiRelease, OldRelease } from './support/bitnami-release.ts';
 import {
   installBitnami,
   loadBitnamiImage,
   SOURCES,
   startReleaseClients,
   WITHOUT_SOURCES,
-} from '../support/bitnami-release.ts';
-import { migrateWithTls } from '../support/bitnami-tls.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { NAME } from '../support/helm-release.ts';
-import { membershipOf } from '../support/migration-steps.ts';
-import { resourcesWith } from '../support/resources.ts';
-import type { Testbed } from '../support/testbed.ts';
+} from './support/bitnami-release.ts';
+import { migrateWithTls } from './support/bitnami-tls.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { NAME } from './support/helm-release.ts';
+import { membershipOf } from './support/migration-steps.ts';
+import { resourcesWith } from './support/resources.ts';
+import type { Testbed } from './support/testbed.ts';
 
 const OPTIONS = { minutes: 15, skip: WITHOUT_SOURCES };
 const NO_PASSWORD = { auth: { rbac: { create: false } } };
@@ -178,7 +178,7 @@ function testOtherReleases(): void {
 }
 
 // The tests mostly wait for the probes of the old Pods, so they run together.
-describe('a release of the Bitnami chart', { concurrency: 3 }, () => {
+describe('a release of the Bitnami chart', () => {
   testCompleteSwitches();
   testRollbacksInTheMiddle();
   testOtherReleases();

@@ -2,17 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { HELPER_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
-import { LAST_RELEASE_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
-import { bareContainer, barePod } from '../support/bare-pod.ts';
-import { FAILING_HOOK } from '../support/chart-steps.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { currentRelease, EARLIER_RELEASE, earlierRelease } from '../support/earlier-release.ts';
-import { BITNAMI, type Layout, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { writeForeignChart } from '../support/foreign-release.ts';
-import { type HelmRelease, NAME, openRelease } from '../support/helm-release.ts';
-import type { Testbed } from '../support/testbed.ts';
-import { startWriter } from '../support/writer.ts';
+import { HELPER_LABEL } from '../../scripts/e2e/strict-namespace.ts';
+import { LAST_RELEASE_COMMIT, whyNotBuilt } from '../../scripts/tools/ensure-earlier-release.ts';
+import { bareContainer, barePod } from './support/bare-pod.ts';
+import { FAILING_HOOK } from './support/chart-steps.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { currentRelease, EARLIER_RELEASE, earlierRelease } from './support/earlier-release.ts';
+import { BITNAMI, type Layout, startForeignEtcd } from './support/foreign-etcd.ts';
+import { writeForeignChart } from './support/foreign-release.ts';
+import { type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
 const WAIT = ['--wait', '--wait-for-jobs'];
@@ -156,7 +156,7 @@ function testLastRelease(): void {
   });
 }
 
-describe('a release', { concurrency: 2 }, () => {
+describe('a release', () => {
   testSwitches();
   testLastRelease();
 });

@@ -1,10 +1,10 @@
 /** Adopts the volumes that a release of the etcd chart has left. */
 
 import assert from 'node:assert/strict';
-import { EXISTING_SECRET_VALUES, storeRootPassword } from '../support/chart-steps.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { NAME, openRelease } from '../support/helm-release.ts';
-import { applyCluster } from '../support/test-cluster.ts';
+import { EXISTING_SECRET_VALUES, storeRootPassword } from './support/chart-steps.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { NAME, openRelease } from './support/helm-release.ts';
+import { applyCluster } from './support/test-cluster.ts';
 
 const PASSWORD = 'old-secret';
 

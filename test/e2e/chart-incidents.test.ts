@@ -1,15 +1,15 @@
 /** A release of the etcd chart recovers from one incident after another, with no manual repair, while a client writes. */
 
 import assert from 'node:assert/strict';
-import { CHART_FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
-import { applySecret } from '../support/certificate-fixtures.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { currentRelease, EARLIER_RELEASE, earlierRelease } from '../support/earlier-release.ts';
-import { ATOMIC, backupValues, type HelmRelease, NAME, openRelease } from '../support/helm-release.ts';
-import { resourcesWith } from '../support/resources.ts';
-import { signalContainer } from '../support/signal-container.ts';
-import type { Testbed } from '../support/testbed.ts';
-import { startWriter } from '../support/writer.ts';
+import { CHART_FORMAT_1_COMMIT, whyNotBuilt } from '../../scripts/tools/ensure-earlier-release.ts';
+import { applySecret } from './support/certificate-fixtures.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { currentRelease, EARLIER_RELEASE, earlierRelease } from './support/earlier-release.ts';
+import { ATOMIC, backupValues, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
+import { resourcesWith } from './support/resources.ts';
+import { signalContainer } from './support/signal-container.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const UNSCHEDULABLE = { resources: resourcesWith({ cpu: '1000' }) };
 const TIMED_OUT = /deadline exceeded|timed out/;

@@ -1,10 +1,10 @@
 /** The etcd chart under the steps of an Argo CD sync. Argo CD does not prune by default, so old Jobs remain. */
 
 import assert from 'node:assert/strict';
-import { openArgoApplication } from '../support/argo-sync.ts';
-import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from '../support/chart-steps.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { backupValues, openRelease } from '../support/helm-release.ts';
+import { openArgoApplication } from './support/argo-sync.ts';
+import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from './support/chart-steps.ts';
+import { e2eTest } from './support/e2e-test.ts';
+import { backupValues, openRelease } from './support/helm-release.ts';
 
 e2eTest('under Argo CD, etcd follows a password rotated in its Secret', { minutes: 10 }, async (testbed) => {
   const application = openArgoApplication(testbed, await openRelease(testbed));
