@@ -25,7 +25,7 @@ demo: bundle ## Install missing dependencies and run the guided demo on a local 
 
 .PHONY: test
 test: default-etcd ## Run the checks, the unit tests, each simulator and real agents; needs only what the demo needs
-	@$(RUN_GROUPS) core
+	@$(RUN_GROUPS) core --allow-not-run
 
 .PHONY: deps
 deps: node_modules/.installed ## Install Node 24 and the packages in the lock file
@@ -129,7 +129,7 @@ default-etcd: bundle
 
 .PHONY: test-extended
 test-extended: bundle etcd ## Run the rest of the CI gate that needs no Kubernetes; needs Go
-	@$(RUN_GROUPS) extended
+	@$(RUN_GROUPS) extended --allow-not-run
 
 .PHONY: test-kubernetes
 test-kubernetes: bundle etcd ## Run the last part of the CI gate: integration tests, and e2e tests if KUBECONFIG is set
@@ -142,6 +142,10 @@ test-shard: bundle etcd ## Run shards: NAME=SHARD or NAME='SHARD SHARD'; test-li
 .PHONY: test-all
 test-all: bundle etcd ## Run the CI gate and all shards; e2e tests run only if KUBECONFIG is set
 	@$(RUN_GROUPS) --all --allow-not-run
+
+.PHONY: qualify
+qualify: bundle etcd ## Run the gate and every shard on this commit, or resume; needs root; ONLY='GROUP…', AFFECTED='SHARD…'
+	@$(NODE) scripts/qualify.ts --only='$(ONLY)' --affected='$(AFFECTED)'
 
 .PHONY: test-list
 test-list: deps ## List the test groups; NAME=GROUP lists the files of a group

@@ -7,7 +7,7 @@
  * and install.yaml refer to. `make release` runs this script.
  */
 import { rmSync } from 'node:fs';
-import { mkdir, mkdtemp, rename } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { normalizeFileAttributes } from './image/normalize-file-attributes.ts';
@@ -22,6 +22,7 @@ import { writePackage } from './release/write-package.ts';
 import { writePlugin } from './release/write-plugin.ts';
 import { writeSbom } from './release/write-sbom.ts';
 import { runTool } from './run-command.ts';
+import { QUALIFICATION_FILE, readQualification } from './test-groups/qualification.ts';
 import { ensureGoTool } from './tools/ensure-go-tool.ts';
 import { HELM } from './tools/go-tools.ts';
 
@@ -118,6 +119,19 @@ async function buildArtifacts(release: Release): Promise<void> {
   await writePlugin(release);
   await writeSbom(release);
   await writeChecksums(artifacts);
+  await addQualification(release);
+}
+
+/** The report has durations, so it has no entry in the checksums, which are reproducible. */
+async function addQualification({ commit, folder: artifacts }: Release): Promise<void> {
+  const report = readQualification();
+  if (report?.commit === commit && report.isPassed) {
+    await copyFile(QUALIFICATION_FILE, join(artifacts, 'qualification.json'));
+  } else {
+    process.stderr.write(
+      'The release has no qualification.json, because `make qualify` has not passed on this commit.\n',
+    );
+  }
 }
 
 function printStep(what: string): void {

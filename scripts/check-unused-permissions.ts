@@ -9,9 +9,10 @@ import { checkAuditLog } from './e2e/check-permissions.ts';
 import { MANIFEST } from './e2e/install-operator.ts';
 import { withImage } from './e2e/operator-manifest.ts';
 import { AUDIT_COPY, resultsDirectoryOf } from './test-groups/results-directory.ts';
+import { needsCluster } from './test-groups/test-group.ts';
 
 const logs = [...GATE, ...SHARDS]
-  .filter(({ steps }) => steps.some((step) => 'suite' in step && step.suite === 'e2e'))
+  .filter(({ steps }) => steps.some(needsCluster))
   .map(({ name }) => ({ name, path: join(resultsDirectoryOf(name), AUDIT_COPY) }));
 const missing = logs.filter(({ path }) => !existsSync(path)).map(({ name }) => name);
 if (missing.length > 0) {

@@ -5,23 +5,17 @@
  *     node scripts/run-test-groups.ts --all [--allow-not-run]
  *     node scripts/run-test-groups.ts --list [NAME…]
  *
- * A step that needs a missing Kubernetes cluster fails the run, unless `--allow-not-run` is given.
- * The closing lines name the step in both cases.
+ * A skipped test, or a step that needs a missing Kubernetes cluster, fails the run, unless `--allow-not-run` is given.
+ * The closing lines name both in either case.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { GATE, SHARDS } from '../test/test-groups.ts';
+import { ALLOWED_SKIPS, GATE, groupsNamed, SHARDS } from '../test/test-groups.ts';
 import { resultsDirectoryOf } from './test-groups/results-directory.ts';
-import { runGroup } from './test-groups/run-group.ts';
+import { prepareProcess, runGroup } from './test-groups/run-group.ts';
 import { type GroupResult, summaryOf, testListOf } from './test-groups/summary.ts';
-import {
-  filesOfStep,
-  labelOf,
-  type Step,
-  selectingVariablesIn,
-  type TestGroup,
-} from './test-groups/test-group.ts';
+import { filesOfStep, labelOf, type TestGroup } from './test-groups/test-group.ts';
 
 const GROUPS = [...GATE, ...SHARDS];
 const flag = { type: 'boolean', default: false } as const;
@@ -29,7 +23,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { all: flag, list: flag, 'allow-not-run': flag },
 });
-const groups = values.all ? GROUPS : positionals.map(findGroup);
+const groups = values.all ? GROUPS : [...new Set(positionals.flatMap(findGroups))];
 
 if (values.list) {
   process.stdout.write(groups.length === 0 ? overview() : groups.map(listOf).join(''));
@@ -40,25 +34,17 @@ if (values.list) {
 }
 
 async function runGroups(): Promise<boolean> {
-  const environment = { ...process.env };
-  for (const name of selectingVariablesIn(environment)) {
-    process.stderr.write(
-      `Ignoring ${name}: test groups are fixed. Use it with a suite, such as make test-unit.\n`,
-    );
-    delete environment[name];
-  }
-  const interrupt = new AbortController();
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-    process.once(name, () => interrupt.abort());
-  }
-  const onStep = (step: Step): void => void process.stdout.write(`\n== ${labelOf(step)}\n`);
+  const run = {
+    ...prepareProcess(),
+    ...(values['allow-not-run'] ? {} : { allowedSkips: Object.keys(ALLOWED_SKIPS) }),
+  };
   const results: GroupResult[] = [];
   for (const group of groups) {
     const directory = resultsDirectoryOf(group.name);
-    const steps = await runGroup(group, { environment, directory, signal: interrupt.signal, onStep });
+    const steps = await runGroup(group, { ...run, directory });
     writeFileSync(join(directory, 'tests.txt'), testListOf(steps));
     results.push({ group, steps });
-    if (interrupt.signal.aborted) {
+    if (run.signal.aborted) {
       break;
     }
   }
@@ -71,8 +57,9 @@ async function runGroups(): Promise<boolean> {
     );
 }
 
-function findGroup(name: string): TestGroup {
-  return GROUPS.find((group) => group.name === name) ?? reject(`There is no test group "${name}".`);
+function findGroups(name: string): readonly TestGroup[] {
+  const found = groupsNamed(name);
+  return found.length > 0 ? found : reject(`There is no test group "${name}".`);
 }
 
 function reject(problem: string): never {

@@ -23,7 +23,6 @@ const TEST_TIMEOUT_MS = 300_000;
 const COVERAGE = [
   '--experimental-test-coverage',
   '--test-coverage-include=src/**',
-  '--test-coverage-exclude=src/main.ts',
   '--test-coverage-lines=90',
   '--test-coverage-functions=90',
 ];

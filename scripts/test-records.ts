@@ -1,6 +1,7 @@
 /** Records the result of each test as a line of JSON, for the summary of a test group. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import type { TestEvent } from 'node:test/reporters';
 import { failureText, type TestOutcome, verdictOf } from './test-outcome.ts';
 
 /** The reporters append to the file that this variable names. */
@@ -40,7 +41,28 @@ export function recordTest(event: TestOutcome): void {
   appendFileSync(path, `${JSON.stringify(record)}\n`);
 }
 
-export function readRecords(path: string): readonly TestRecord[] {
-  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
-  return lines.map((line): TestRecord => JSON.parse(line));
+/** Records that all tests of a file have ended. An interrupted run lacks this record for the files that it has cut short. */
+export function recordEndOfFile(event: TestEvent): void {
+  const path = process.env[RECORDS_FILE];
+  if (path !== undefined && event.type === 'test:summary' && event.data.file !== undefined) {
+    const record: FileRecord = {
+      file: relative(process.cwd(), event.data.file),
+      isPassed: event.data.success,
+    };
+    appendFileSync(`${path}.files`, `${JSON.stringify(record)}\n`);
+  }
+}
+
+export type FileRecord = { readonly file: string; readonly isPassed: boolean };
+
+export function readRecords(path: string): {
+  readonly records: readonly TestRecord[];
+  readonly files: readonly FileRecord[];
+} {
+  const linesOf = (file: string): readonly string[] =>
+    existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+  return {
+    records: linesOf(path).map((line): TestRecord => JSON.parse(line)),
+    files: linesOf(`${path}.files`).map((line): FileRecord => JSON.parse(line)),
+  };
 }

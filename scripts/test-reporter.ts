@@ -13,7 +13,7 @@ import {
   totalLine,
   verdictOf,
 } from './test-outcome.ts';
-import { recordTest } from './test-records.ts';
+import { recordEndOfFile, recordTest } from './test-records.ts';
 
 type Tally = {
   readonly total: TestCount;
@@ -39,6 +39,7 @@ const LAST_LINES_MAX = 30;
 export default async function* report(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   const tally: Tally = { total: emptyCount(), files: new Map(), failures: [], lastLines: new Map() };
   for await (const event of source) {
+    recordEndOfFile(event);
     const line = lineFor(event, tally);
     if (line !== '') {
       yield line;

@@ -1,217 +1,158 @@
 /** The shards that need a Kubernetes cluster. See `test-groups.ts`. */
-import type { Step, TestGroup } from '../scripts/test-groups/test-group.ts';
+import type { Step, TestGroup, TestStep, Variables } from '../scripts/test-groups/test-group.ts';
 
 /** `auth` is TLS with etcd authentication. */
 export const AUTH = { QUORATE_E2E_SECURITY: 'auth' };
-const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
+export const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
 
-export function shard(name: string, description: string, ...steps: readonly Step[]): TestGroup {
-  return { name, description, budgetMinutes: 30, steps };
+/** Only the steps with this seed differ from run to run. Their output shows it. */
+export const SEED = 1 + (Date.now() % 1_000_000);
+
+export function shard(
+  name: string,
+  budgetMinutes: number,
+  description: string,
+  ...steps: readonly Step[]
+): TestGroup {
+  return { name, description, budgetMinutes, steps };
 }
 
-function e2eShard(name: string, description: string, files: readonly string[], env = AUTH): TestGroup {
-  return shard(name, description, { suite: 'e2e', files, env });
+/** The files of one step share an operator, and run in parallel as far as their directories allow. Long files come first. */
+export function e2e(env: Variables, ...files: readonly string[]): TestStep {
+  return { suite: 'e2e', files, env };
 }
 
-function chartShards(helm: string, suffix: string): readonly TestGroup[] {
-  const env = { ...PLAIN, QUORATE_E2E_HELM: helm };
-  return [
-    e2eShard(
-      `e2e-chart${suffix}`,
-      `the etcd chart with Helm ${helm}: its lifecycle, the switch from Bitnami, and the move to the operator`,
-      [
-        'chart-lifecycle',
-        'chart-switching',
-        'chart-switch-keeps',
-        'chart-bitnami-values',
-      ],
-      env,
-    ),
-    e2eShard(
-      `e2e-chart-faults${suffix}`,
-      `the etcd chart with Helm ${helm}: incidents, reverts, late Secrets, and the upgrade from its first release`,
-      ['chart-incidents', 'chart-reverts', 'chart-requests'],
-      env,
-    ),
-  ];
+const HELM_3 = { ...PLAIN, QUORATE_E2E_HELM: '3' };
+
+function newCampaigns(file: string, offset: number, count: number, env = PLAIN): TestStep {
+  return e2e(
+    { ...env, CAMPAIGN_SEED: String(SEED + offset), CAMPAIGN_SEEDS: String(count) },
+    `exclusive/${file}`,
+  );
 }
 
 export const E2E_SHARDS: readonly TestGroup[] = [
-  e2eShard('e2e-lifecycle', 'creating, scaling, rolling updates, killed processes and the quickstart', [
-    'creating',
-    'scaling',
-    'rolling',
-    'processes',
-    'quickstart',
-  ]),
-  e2eShard('e2e-data', 'volumes, backups, restores and adoption', [
-    'volumes',
-    'growing',
-    'rolled-back',
-    'adopting',
-    'backups',
-    'recovering',
-    'production-sample',
-    'waiting/lost-namespace',
-    'waiting/scheduled-backups',
-  ]),
-  e2eShard(
+  shard(
+    'e2e-lifecycle',
+    60,
+    'creating, scaling, rolling updates, volumes, damaged data, defragmentation and heavy loads',
+    e2e(
+      AUTH,
+      ...['scaling', 'volumes', 'rolling', 'creating', 'processes', 'growing', 'rolled-back', 'damaged-data'],
+      ...['bad-input', 'related-objects', 'standalone', 'compaction', 'quickstart', 'production-sample'],
+      ...['exclusive/defragmenting', 'exclusive/filling'],
+    ),
+    e2e(PLAIN, 'replacing-volumes', 'reverting-storage', 'stale-volumes', 'exclusive/loads'),
+  ),
+  shard(
     'e2e-backups',
-    'eleven ways to break backups, a re-created cluster, workload identity and sidecars',
-    ['waiting/broken-backups', 'waiting/backup-pods', 'predecessor'],
+    60,
+    'backups, restores, backup histories, recoveries, and the loss of a site',
+    e2e(
+      AUTH,
+      ...['interrupted-restores', 'histories', 'repeated-restores', 'predecessor', 'backups', 'recovering'],
+      ...['copied-namespace', 'stored-spec'],
+      ...[
+        'waiting/broken-backups',
+        'waiting/backup-pods',
+        'waiting/lost-namespace',
+        'waiting/scheduled-backups',
+      ],
+      'exclusive/site-loss',
+    ),
+    e2e(PLAIN, 'exclusive/restore-kills'),
   ),
-  e2eShard('e2e-restores', 'interrupted and repeated restores, and a copied namespace', [
-    'interrupted-restores',
-    'repeated-restores',
-    'copied-namespace',
-    'stored-spec',
-  ]),
-  e2eShard(
-    'e2e-histories',
-    'reused backup names, late Jobs, a failover from Git, and the way back to an etcd version',
-    ['histories'],
+  shard(
+    'e2e-security',
+    30,
+    'TLS, CA rotation, cert-manager, authentication and tokens',
+    e2e(
+      AUTH,
+      ...['tls', 'auth', 'withheld-secrets', 'tokens'],
+      ...[
+        'waiting/changing-users',
+        'waiting/expired-certificates',
+        'waiting/replacing-ca',
+        'waiting/turning-tls',
+      ],
+      'waiting/unusable-certificates',
+    ),
   ),
-  e2eShard(
-    'e2e-restore-kills',
-    'restores and recoveries with a Pod killed in a random state',
-    ['exclusive/restore-kills'],
-    PLAIN,
-  ),
-  e2eShard(
+  shard(
     'e2e-migration',
-    'the migration page as written, under load; aborting; migrating away',
-    ['migrating', 'leaving-quorate'],
-    PLAIN,
+    45,
+    'live migrations with faults, snapshots of other tools, adopted volumes, and etcd 3.4',
+    e2e(
+      PLAIN,
+      ...['migrating', 'leaving-quorate', 'foreign-snapshots', 'foreign-volumes', 'etcd-3.4-source'],
+      ...['exclusive/migration-kills', 'exclusive/migration-faults'],
+    ),
+    e2e(AUTH, 'adopting'),
   ),
-  e2eShard(
-    'e2e-migration-kills',
-    'migrations with the operator or a Pod killed in each state',
-    ['exclusive/migration-kills'],
-    PLAIN,
+  shard(
+    'e2e-chart',
+    75,
+    'the etcd chart with Helm 4 and Helm 3, Flux, cert-manager and the steps of Argo CD, and the switch from Bitnami',
+    e2e(
+      PLAIN,
+      ...[
+        'chart-lifecycle',
+        'chart-incidents',
+        'chart-reverts',
+        'chart-requests',
+        'chart-switching',
+        'chart-switch-keeps',
+      ],
+      ...[
+        'chart-bitnami-values',
+        'chart-bitnami',
+        'chart-flux',
+        'chart-argo',
+        'chart-plugin',
+        'chart-volumes',
+      ],
+      ...['waiting/chart-renewed-ca', 'exclusive/chart-cert-manager'],
+    ),
+    // The two versions differ in how they apply, wait and roll back.
+    e2e(HELM_3, 'chart-lifecycle', 'chart-reverts', 'chart-requests', 'chart-switching'),
   ),
-  e2eShard(
-    'e2e-migration-faults',
-    'migrations that are scaled, deleted or upgraded, and sources that lose their data or their DNS name',
-    ['exclusive/migration-faults', 'exclusive/migration-upgrades'],
-    PLAIN,
+  shard(
+    'e2e-platform',
+    60,
+    'lost nodes, the API server, DNS, blocked traffic, the commands for incidents, and real applications',
+    e2e(
+      AUTH,
+      ...['platform', 'cached-dns', 'exclusive/dead-node', 'exclusive/nodes', 'exclusive/lost-quorum'],
+      ...['exclusive/api-server', 'exclusive/incident-commands'],
+      ...['applications/application-calls', 'applications/real-applications'],
+    ),
   ),
-  e2eShard(
-    'e2e-imports',
-    'snapshots of other tools, adopted and replaced volumes, and etcd 3.4; needs micromamba',
-    [
-      'foreign-snapshots',
-      'foreign-volumes',
-      'replacing-volumes',
-      'reverting-storage',
-      'stale-volumes',
-      'etcd-3.4-source',
-    ],
-    PLAIN,
-  ),
-  e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
-    'tls',
-    'auth',
-    'withheld-secrets',
-    'bad-input',
-    'related-objects',
-    'standalone',
-    'compaction',
-    'waiting/changing-users',
-    'waiting/expired-certificates',
-    'waiting/replacing-ca',
-    'waiting/turning-tls',
-    'waiting/unusable-certificates',
-    'tokens',
-  ]),
-  ...chartShards('4', ''),
-  ...chartShards('3', '-helm-3'),
-  e2eShard(
-    'e2e-chart-gitops',
-    'the etcd chart under Flux, cert-manager and the steps of Argo CD, and the plugin for a release',
-    [
-      'chart-flux',
-      'exclusive/chart-cert-manager',
-      'chart-argo',
-      'chart-plugin',
-      'chart-volumes',
-    ],
-    PLAIN,
-  ),
-  shard('e2e-bitnami', 'the switch from the real Bitnami charts, and the way back; needs their sources', {
-    suite: 'e2e',
-    files: ['chart-bitnami'],
-    env: PLAIN,
-    needsVariable: 'QUORATE_E2E_BITNAMI',
-  }),
-  e2eShard(
-    'e2e-applications',
-    'the application recipes; needs micromamba, and a route to Service addresses',
-    ['applications/application-calls', 'applications/real-applications'],
-  ),
-  shard('e2e-site-loss', 'the failover page as written, on two Kubernetes clusters', {
-    suite: 'e2e',
-    files: ['exclusive/site-loss'],
-    env: AUTH,
-    needsVariable: 'QUORATE_E2E_KUBE',
-  }),
-  e2eShard('e2e-damage', 'recovery from damaged data, with the operator and with the chart', [
-    'damaged-data',
-  ]),
-  e2eShard(
-    'e2e-loads',
-    'large values and a million keys with the default resources',
-    ['exclusive/loads'],
-    PLAIN,
-  ),
-  e2eShard('e2e-platform', 'blocked traffic, cached DNS, evictions, and shared or dead nodes', [
-    'platform',
-    'cached-dns',
-    'exclusive/dead-node',
-  ]),
-  {
-    ...e2eShard('e2e-overlaps', 'the saved campaigns of overlapping operations', ['exclusive/campaign']),
-    budgetMinutes: 40,
-  },
-  e2eShard(
-    'e2e-renewed-ca',
-    'a CA of cert-manager that expires twice, for the chart and the operator',
-    ['waiting/chart-renewed-ca'],
-    PLAIN,
-  ),
-  e2eShard(
-    'e2e-chart-overlaps',
-    'the saved campaigns of the etcd chart',
-    ['exclusive/campaign-chart'],
-    PLAIN,
-  ),
-  e2eShard(
-    'e2e-incidents',
-    'usage, the restore of a prefix, and replace, with a kube-apiserver as the client',
-    ['exclusive/incident-commands'],
-    PLAIN,
-  ),
-  e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
-    'exclusive/nodes',
-    'exclusive/lost-quorum',
-    'exclusive/api-server',
-  ]),
-  e2eShard(
-    'e2e-maintenance',
-    'operator restarts and upgrades, ordinary sidecars, defragmentation and full volumes',
-    [
+  shard(
+    'e2e-upgrades',
+    45,
+    'restarts of the operator, and upgrades from earlier releases and back',
+    e2e(
+      AUTH,
+      'exclusive/last-release',
       'exclusive/operator',
       'exclusive/format-1-restores',
       'exclusive/ordinary-sidecar',
-      'exclusive/defragmenting',
-      'exclusive/filling',
-    ],
+    ),
+    e2e(PLAIN, 'exclusive/migration-upgrades'),
   ),
-  e2eShard(
-    'e2e-plain',
-    "the files of the gate's main e2e tests, without TLS",
-    ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering', 'chart-release'],
-    PLAIN,
+  shard(
+    'on-call',
+    60,
+    'each alert fires in Prometheus, and its remedy works',
+    e2e(PLAIN, 'on-call/incidents', 'on-call/operator-down'),
   ),
-  e2eShard('on-call', 'each alert fires in Prometheus, and its remedy works', ['on-call/incidents'], PLAIN),
-  e2eShard('on-call-operator', 'the same for an operator that is down', ['on-call/operator-down'], PLAIN),
+  shard(
+    'campaign',
+    90,
+    'the saved campaigns, and campaigns with new seeds, for the operator and the etcd chart',
+    e2e(PLAIN, 'exclusive/campaign', 'exclusive/campaign-chart'),
+    newCampaigns('campaign', 0, 2),
+    newCampaigns('campaign-chart', 0, 2),
+    newCampaigns('campaign-chart', 2, 2, HELM_3),
+  ),
 ];

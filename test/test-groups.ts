@@ -4,7 +4,7 @@
  */
 
 import type { Step, TestGroup, Variables } from '../scripts/test-groups/test-group.ts';
-import { AUTH, E2E_SHARDS, shard } from './e2e-shards.ts';
+import { AUTH, E2E_SHARDS, e2e, PLAIN, SEED, shard } from './e2e-shards.ts';
 
 const etcd = (minor: string): Variables => ({ QUORATE_TEST_ETCD: minor });
 
@@ -61,11 +61,22 @@ const VERSIONED_SCENARIOS = [
   'unusable-data',
 ];
 
-/** The shards of the etcd minors run these contract tests. */
-const STORE_CONTRACTS = ['azure-store', 'gcs-store', 'broken-transfers'];
+/** These contract tests are not in the gate. Those of MinIO and SeaweedFS need micromamba. */
+const STORE_CONTRACTS = ['azure-store', 'gcs-store', 'broken-transfers', 'minio', 'seaweedfs'];
 
-/** The tests of these stores need micromamba. */
-const CONDA_STORES = ['minio', 'seaweedfs'];
+/** These contract tests do not depend on the etcd minor. */
+const UNVERSIONED_CONTRACTS = [
+  ...STORE_CONTRACTS,
+  ...[
+    'bare-test-cluster',
+    'cluster-api',
+    'fake-auth-api',
+    'fake-etcd',
+    'old-etcd-patches',
+    'replayed-history',
+  ],
+  ...['s3-store', 'source-clients', 'store-addresses', 'volume-store', 'wal-v2-entries'],
+];
 
 function smokeTest(minor: string): Step {
   return {
@@ -113,7 +124,7 @@ export const GATE: readonly TestGroup[] = [
       { suite: 'unit', checksCoverage: true },
       {
         suite: 'contract',
-        except: ['old-etcd-patches', ...CONDA_STORES, ...STORE_CONTRACTS],
+        except: ['old-etcd-patches', ...STORE_CONTRACTS],
         env: etcd('3.6'),
       },
       {
@@ -167,88 +178,139 @@ export const GATE: readonly TestGroup[] = [
   },
 ];
 
-function minorShard(minor: string): TestGroup {
-  return shard(
-    `etcd-${minor}`,
-    `contract tests and scenarios with etcd ${minor}`,
-    { suite: 'contract', except: ['old-etcd-patches', ...CONDA_STORES], env: etcd(minor) },
+function minorSteps(minor: string): readonly Step[] {
+  return [
+    { suite: 'contract', except: UNVERSIONED_CONTRACTS, env: etcd(minor) },
     { suite: 'scenario', files: VERSIONED_SCENARIOS, env: etcd(minor) },
-  );
+  ];
 }
 
-/** Only the `random` shard differs from run to run. Its output shows the seed of each step. */
-const SEED = String(1 + (Date.now() % 1_000_000));
+const seed = String(SEED);
 
 export const SHARDS: readonly TestGroup[] = [
-  shard('scenarios', 'the scenarios that are not in the gate, with etcd 3.6', {
-    suite: 'scenario',
-    files: OTHER_SCENARIOS,
-    env: etcd('3.6'),
-  }),
-  shard('disks', 'damaged data, slow disks and power cuts with each etcd minor; needs root', {
-    suite: 'scenario',
-    files: ['damaged-data', 'power-cut-points', 'power-cuts', 'slow-disk'],
-  }),
-  minorShard('3.5'),
-  minorShard('3.7'),
   shard(
-    'slow',
-    'a leader with late heartbeats, histories under known faults, and old etcd patch releases',
-    { suite: 'contract', files: ['old-etcd-patches'] },
+    'scenarios',
+    40,
+    'the scenarios that are not in the gate, late heartbeats, and histories under known and new faults',
+    { suite: 'scenario', files: OTHER_SCENARIOS, env: etcd('3.6') },
     {
       suite: 'scenario',
       files: ['late-heartbeats', 'histories'],
       env: { QUORATE_SOAK: '1', HISTORY_SEED: '203', HISTORY_RUNS: '4' },
     },
+    { suite: 'scenario', files: ['histories'], env: { HISTORY_SEED: seed, HISTORY_RUNS: '3' } },
   ),
-  shard('minio', 'MinIO with the documented IAM policy and object lock, and SeaweedFS; needs micromamba', {
-    suite: 'contract',
-    files: CONDA_STORES,
+  shard('disks', 30, 'damaged data, slow disks and power cuts with each etcd minor', {
+    suite: 'scenario',
+    files: ['damaged-data', 'power-cut-points', 'power-cuts', 'slow-disk'],
   }),
   shard(
-    'random',
-    'property tests, the simulator, damaged backups and histories with a new seed',
-    { suite: 'unit', env: { QUORATE_TEST_SEED: SEED } },
-    { suite: 'simulation', files: ['simulation'], env: { SIM_SEED: SEED, SIM_STEPS: '10000000' } },
-    { suite: 'simulation', files: ['operator/campaigns'], env: { SIM_SEED: SEED, SIM_CAMPAIGNS: '40' } },
+    'etcd-versions',
+    40,
+    'contract tests and scenarios with etcd 3.5 and 3.7, and old patch releases',
+    ...minorSteps('3.5'),
+    ...minorSteps('3.7'),
+    { suite: 'contract', files: ['old-etcd-patches'] },
+  ),
+  shard(
+    'stores',
+    15,
+    'Azurite, a GCS emulator, MinIO and SeaweedFS, and damaged backups with a new seed',
+    { suite: 'contract', files: STORE_CONTRACTS },
     {
       suite: 'contract',
       files: ['damaged-backups', 'faulty-stores', 'killed-restores'],
-      env: { ...etcd('3.6'), QUORATE_TEST_SEED: SEED },
+      env: { ...etcd('3.6'), QUORATE_TEST_SEED: seed },
     },
-    { suite: 'scenario', files: ['histories'], env: { HISTORY_SEED: SEED, HISTORY_RUNS: '3' } },
+  ),
+  shard(
+    'simulations',
+    40,
+    'long runs of every simulator, their planted bugs, and property tests with a new seed',
+    {
+      suite: 'simulation',
+      files: [
+        ...[
+          'operator/million-steps',
+          'operator/planted-bugs',
+          'migration/migrations',
+          'migration/planted-bugs',
+        ],
+        ...['chart/releases', 'chart/planted-bugs'],
+      ],
+      env: { SIM_MIGRATION_FACTOR: '10', SIM_CHART_FACTOR: '4' },
+    },
+    {
+      suite: 'simulation',
+      files: ['simulation', 'operator/campaigns'],
+      env: { SIM_SEED: seed, SIM_STEPS: '10000000', SIM_CAMPAIGNS: '40' },
+    },
+    { suite: 'unit', env: { QUORATE_TEST_SEED: seed } },
   ),
   shard(
     'release',
-    'the release build, and the linters of manifests and workflows',
+    20,
+    'the release build, the quickstart with its artifacts, and the linters of manifests and workflows',
     { command: ['make', '--no-print-directory', 'lint-manifests', 'lint-workflows'] },
     { suite: 'integration', files: ['release'] },
+    e2e(PLAIN, 'exclusive/release-artifacts'),
   ),
-  shard('restore-simulation', 'a million steps of the simulated operator, and its planted bugs', {
-    suite: 'simulation',
-    files: ['operator/million-steps', 'operator/planted-bugs'],
-  }),
-  shard('migration-simulation', 'more simulated migrations, and their planted bugs', {
-    suite: 'simulation',
-    files: ['migration/migrations', 'migration/planted-bugs'],
-    env: { SIM_MIGRATION_FACTOR: '10' },
-  }),
-  shard('chart-simulation', 'more simulated releases of the etcd chart, and their planted bugs', {
-    suite: 'simulation',
-    files: ['chart/releases', 'chart/planted-bugs'],
-    env: { SIM_CHART_FACTOR: '4' },
-  }),
-  shard(
-    'kubernetes-newest',
-    'the installation and the generated objects on the newest API server, which Go builds',
-    onApiServer('v1.37.3'),
-  ),
-  shard('kubernetes-1.29', 'the shard e2e-plain on its own cluster of Kubernetes 1.29; needs root', {
-    command: ['env', 'KUBE_VERSION=v1.29.4', '.ci/with-kubernetes', 'make', 'test-shard', 'NAME=e2e-plain'],
-  }),
+  {
+    ...shard(
+      'kubernetes-versions',
+      30,
+      'the main e2e tests without TLS on Kubernetes 1.29, and the generated objects on the newest API server',
+      e2e(PLAIN, 'scaling', 'volumes', 'rolling', 'creating', 'backups', 'recovering', 'chart-release'),
+      onApiServer('v1.37.3'),
+    ),
+    kubernetesVersion: 'v1.29.4',
+  },
   ...E2E_SHARDS,
-  shard('rbac', 'every RBAC permission was used by an e2e test; run it after all e2e groups', {
+  shard('rbac', 5, 'every RBAC permission was used by an e2e test; run it after all other groups', {
     command: ['node_modules/.bin/node', 'scripts/check-unused-permissions.ts'],
-    needsAuditLog: true,
   }),
 ];
+
+/** The names that `make test-shard` accepted earlier, by the shards that now have their tests. */
+const FORMER_NAMES: Readonly<Record<string, readonly string[]>> = {
+  scenarios: ['slow', 'random'],
+  'etcd-versions': ['etcd-3.5', 'etcd-3.7', 'slow'],
+  stores: ['minio', 'random'],
+  simulations: ['random', 'restore-simulation', 'migration-simulation', 'chart-simulation'],
+  'kubernetes-versions': ['kubernetes-newest', 'kubernetes-1.29', 'e2e-plain'],
+  'e2e-lifecycle': [
+    'e2e-data',
+    'e2e-damage',
+    'e2e-loads',
+    'e2e-maintenance',
+    'e2e-configuration',
+    'e2e-imports',
+  ],
+  'e2e-backups': ['e2e-data', 'e2e-restores', 'e2e-histories', 'e2e-restore-kills', 'e2e-site-loss'],
+  'e2e-security': ['e2e-configuration'],
+  'e2e-migration': ['e2e-data', 'e2e-imports', 'e2e-migration-kills', 'e2e-migration-faults'],
+  'e2e-chart': [
+    'e2e-chart-faults',
+    'e2e-chart-helm-3',
+    'e2e-chart-faults-helm-3',
+    'e2e-chart-gitops',
+    'e2e-bitnami',
+  ],
+  'e2e-platform': ['e2e-outages', 'e2e-applications'],
+  'e2e-upgrades': ['e2e-maintenance', 'e2e-migration-faults'],
+  'on-call': ['on-call-operator'],
+  campaign: ['e2e-overlaps'],
+};
+
+/** Returns the group with this name, or the shards that have taken over the tests of a former one. */
+export function groupsNamed(name: string): readonly TestGroup[] {
+  return [...GATE, ...SHARDS].filter(
+    (group) => group.name === name || FORMER_NAMES[group.name]?.includes(name),
+  );
+}
+
+/** A skipped test fails a shard and the qualification, unless its file is listed here. */
+export const ALLOWED_SKIPS: Readonly<Record<string, string>> = {
+  'test/e2e/chart-bitnami.test.ts':
+    'It needs the sources of third-party charts and images, which this repository does not distribute.',
+};

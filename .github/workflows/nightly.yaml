@@ -1,6 +1,5 @@
-# Runs the shards of test/test-groups.ts. The shards on-call, on-call-operator and rbac are not listed: they need a
-# route from the host to the Pods and an audit log, which this kind cluster does not provide. The shard e2e-bitnami
-# needs third-party sources, and e2e-platform, e2e-site-loss and kubernetes-1.29 need the cluster of scripts/kube.
+# Runs each shard of test/test-groups.ts as `make qualify` does, so a skipped test or a missing tool fails the job.
+# The test cluster needs Debian 12 and root, so the jobs run in a privileged container.
 name: Nightly
 
 on:
@@ -12,52 +11,57 @@ permissions:
   contents: read
 
 jobs:
-  local:
+  shard:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    container:
+      image: node:24-bookworm
+      options: --privileged --cgroupns=host --volume /lib/modules:/lib/modules:ro --volume /dev:/dev --volume /var/lib/quorate-kube
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        shard: [scenarios, disks, etcd-3.5, etcd-3.7, slow, random, restore-simulation, migration-simulation, chart-simulation, kubernetes-newest]
-    steps:
-      - uses: actions/checkout@v5
-      - uses: ./.github/actions/setup
-      - run: make test-shard NAME=${{ matrix.shard }}
-
-  minio:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: ./.github/actions/setup
-      - uses: mamba-org/setup-micromamba@v2
-      - run: make test-shard NAME=minio
-
-  release:
-    runs-on: ubuntu-24.04
-    container: node:24-bookworm # The release takes its base files from Debian 12.
-    timeout-minutes: 75
-    steps:
-      - uses: actions/checkout@v5
-      - uses: ./.github/actions/setup
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make audit test-shard NAME=release
-
-  kind:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 75
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [e2e-lifecycle, e2e-data, e2e-backups, e2e-restores, e2e-histories, e2e-restore-kills, e2e-configuration, e2e-chart, e2e-chart-faults, e2e-chart-helm-3, e2e-chart-faults-helm-3, e2e-chart-gitops, e2e-renewed-ca, e2e-incidents, e2e-damage, e2e-loads, e2e-outages, e2e-maintenance, e2e-plain, e2e-migration, e2e-migration-kills, e2e-migration-faults, e2e-imports]
+        shard: [scenarios, disks, etcd-versions, stores, simulations, release, kubernetes-versions, e2e-lifecycle, e2e-backups, e2e-security, e2e-migration, e2e-chart, e2e-platform, e2e-upgrades, on-call, campaign]
     env:
       QUORATE_E2E_ARTEFACTS: /tmp/e2e-artifacts
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade tests build earlier commits.
       - uses: ./.github/actions/setup
-      - run: make with-kind TARGET='test-shard NAME=${{ matrix.shard }}'
+      - uses: mamba-org/setup-micromamba@v2
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: matrix.shard == 'release'
+        run: make audit
+      - run: make qualify ONLY=${{ matrix.shard }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: results-${{ matrix.shard }}
+          path: .cache/test-results
+          include-hidden-files: true
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.shard }}
           path: /tmp/e2e-artifacts
+
+  # This check reads the audit logs of the other shards, and that of the gate's e2e tests.
+  rbac:
+    needs: shard
+    runs-on: ubuntu-24.04
+    container:
+      image: node:24-bookworm
+      options: --privileged --cgroupns=host --volume /lib/modules:/lib/modules:ro --volume /dev:/dev --volume /var/lib/quorate-kube
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/setup
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/download-artifact@v5
+        with:
+          pattern: results-*
+          merge-multiple: true
+          path: .cache/test-results
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: make qualify ONLY='kubernetes rbac'

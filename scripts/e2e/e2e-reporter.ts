@@ -5,11 +5,12 @@
 import { appendFileSync } from 'node:fs';
 import type { TestEvent } from 'node:test/reporters';
 import { failureText, isFileWithoutTests, type TestOutcome, totalLine, verdictOf } from '../test-outcome.ts';
-import { recordTest } from '../test-records.ts';
+import { recordEndOfFile, recordTest } from '../test-records.ts';
 
 export default async function* report(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   const count = { passed: 0, failed: 0, skipped: 0 };
   for await (const event of source) {
+    recordEndOfFile(event);
     if ((event.type === 'test:pass' || event.type === 'test:fail') && !isFileWithoutTests(event)) {
       count[verdictOf(event)] += 1;
       const line = lineOf(event);

@@ -77,12 +77,12 @@ function checkTools(root: string): string | undefined {
 export function checkUncommittedChanges(root: string): string | undefined {
   const { code, stdout: status } = runCommand(['git', 'status', '--porcelain'], { cwd: root });
   if (code !== 0) {
-    return `A release is built from a commit, but ${root} is not a git repository. Run this command in a clone.`;
+    return `This command works on a commit, but ${root} is not a git repository. Run this command in a clone.`;
   }
   const [first, ...others] = status.split('\n').filter((line) => line !== '');
   if (first === undefined) {
     return undefined;
   }
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  return `A release is built from a commit, but there are uncommitted changes in ${first.slice(3)}${more}. Commit them, or stash them with \`git stash --include-untracked\`.`;
+  return `This command works on a commit, but there are uncommitted changes in ${first.slice(3)}${more}. Commit them, or stash them with \`git stash --include-untracked\`.`;
 }

@@ -3,13 +3,15 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { RECORDS_FILE, readRecords, type TestRecord } from '../test-records.ts';
+import { type FileRecord, RECORDS_FILE, readRecords, type TestRecord } from '../test-records.ts';
 import { prepareTools } from '../tools/test-tools.ts';
 import { AUDIT_COPY } from './results-directory.ts';
 import {
   filesOfStep,
+  labelOf,
   missingRequirement,
   type Step,
+  selectingVariablesIn,
   type TestGroup,
   timeoutMinutesOf,
 } from './test-group.ts';
@@ -18,6 +20,9 @@ export type StepResult = {
   readonly step: Step;
   readonly seconds: number;
   readonly records: readonly TestRecord[];
+  /** The files whose tests have all ended. */
+  readonly files?: readonly FileRecord[];
+  readonly isInterrupted?: boolean;
   /** Each problem fails the group. */
   readonly problems: readonly string[];
   /** Set if this machine lacks something that the step needs. */
@@ -26,11 +31,15 @@ export type StepResult = {
 
 export type GroupRun = {
   readonly environment: NodeJS.ProcessEnv;
-  /** The group's results directory, which is emptied first. */
+  /** The group's results directory, which is emptied first unless the run continues an earlier one. */
   readonly directory: string;
+  readonly isResumed?: boolean;
+  /** If set, a skipped test is a problem unless its file is in this list. */
+  readonly allowedSkips?: readonly string[];
   /** Aborts when the user interrupts the run. */
   readonly signal: AbortSignal;
   readonly onStep: (step: Step) => void;
+  readonly onResult?: (result: StepResult) => void;
 };
 
 const root = join(import.meta.dirname, '..', '..');
@@ -38,7 +47,9 @@ const root = join(import.meta.dirname, '..', '..');
 const CLEANUP_MS_MAX = 3 * 60_000;
 
 export async function runGroup(group: TestGroup, run: GroupRun): Promise<readonly StepResult[]> {
-  rmSync(run.directory, { recursive: true, force: true });
+  if (!run.isResumed) {
+    rmSync(run.directory, { recursive: true, force: true });
+  }
   mkdirSync(run.directory, { recursive: true });
   const runnable = group.steps.filter((step) => missingRequirement(step, run.environment) === undefined);
   await prepareTools(runnable.flatMap(filesOfStep));
@@ -55,7 +66,10 @@ export async function runGroup(group: TestGroup, run: GroupRun): Promise<readonl
     const cause = run.signal.aborted
       ? 'the run was interrupted'
       : `${group.name} exceeded ${minutes} minutes`;
-    results.push(signal.aborted ? { ...result, problems: [`did not finish, because ${cause}`] } : result);
+    const unfinished = { problems: [`did not finish, because ${cause}`], isInterrupted: run.signal.aborted };
+    const final = signal.aborted ? { ...result, ...unfinished } : result;
+    results.push(final);
+    run.onResult?.(final);
   }
   return results;
 }
@@ -65,7 +79,7 @@ async function runStep(step: Step, index: number, run: GroupRun): Promise<StepRe
     return { step, seconds: 0, records: [], problems: [] };
   }
   run.onStep(step);
-  const recordsFile = join(run.directory, `step-${index + 1}.jsonl`);
+  const recordsFile = join(run.directory, `step-${index + 1}-${Date.now()}.jsonl`);
   const environment = {
     ...run.environment,
     ...('env' in step ? step.env : {}),
@@ -74,15 +88,21 @@ async function runStep(step: Step, index: number, run: GroupRun): Promise<StepRe
   };
   const startedMs = performance.now();
   const code = await runCommand(commandOf(step), environment, run.signal);
-  const records = readRecords(recordsFile);
+  const { records, files } = readRecords(recordsFile);
   const unmatched = ('titles' in step ? (step.titles ?? []) : []).filter(
     (title) => !records.some(({ name }) => name.includes(title)),
   );
+  const skipped = records.filter(
+    ({ verdict, file }) => verdict === 'skipped' && run.allowedSkips?.includes(file) === false,
+  );
   const problems = [
+    ...skipped.map(
+      ({ file, name }) => `${file} has skipped "${name}"; provide what it needs, or list it in ALLOWED_SKIPS`,
+    ),
     ...(code === 0 ? [] : [`exited with code ${code}`]),
     ...unmatched.map((title) => `no test has the title "${title}"; update test/test-groups.ts`),
   ];
-  return { step, seconds: (performance.now() - startedMs) / 1_000, records, problems };
+  return { step, seconds: (performance.now() - startedMs) / 1_000, records, files, problems };
 }
 
 function commandOf(step: Step): readonly string[] {
@@ -129,4 +149,21 @@ async function runCommand(
     // A process that a test left behind must not slow down the next step.
     kill('SIGKILL');
   }
+}
+
+/** Returns the environment for test groups, and a signal that aborts when the user interrupts this process. */
+export function prepareProcess(): Pick<GroupRun, 'environment' | 'signal' | 'onStep'> {
+  const environment = { ...process.env };
+  for (const name of selectingVariablesIn(environment)) {
+    process.stderr.write(
+      `Ignoring ${name}: test groups are fixed. Use it with a suite, such as make test-unit.\n`,
+    );
+    delete environment[name];
+  }
+  const interrupt = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(name, () => interrupt.abort());
+  }
+  const onStep = (step: Step): void => void process.stdout.write(`\n== ${labelOf(step)}\n`);
+  return { environment, signal: interrupt.signal, onStep };
 }

@@ -14,12 +14,10 @@ export type TestStep = {
   readonly env?: Variables;
   /** Enforces the coverage thresholds of the unit suite, which slows the tests down. */
   readonly checksCoverage?: true;
-  /** A variable that the machine must set, because it locates inputs that are not part of the repository. */
-  readonly needsVariable?: string;
 };
 
-/** A check that is not a node:test suite. `needsAuditLog` marks a check of what the e2e steps recorded. */
-type CommandStep = { readonly command: readonly string[]; readonly needsAuditLog?: true };
+/** A check that is not a node:test suite. */
+type CommandStep = { readonly command: readonly string[] };
 
 export type Step = TestStep | CommandStep;
 
@@ -29,6 +27,8 @@ export type TestGroup = {
   /** The time that the group is meant to fit in, on two cores with warm caches. */
   readonly budgetMinutes: number;
   readonly steps: readonly Step[];
+  /** The version of the test cluster that `make qualify` starts for the e2e steps, unless it is the default. */
+  readonly kubernetesVersion?: string;
 };
 
 /** A group fails if it exceeds its budget by this factor. The margin is for slow machines. */
@@ -57,24 +57,20 @@ export function labelOf(step: Step): string {
   return settings.length === 0 ? step.suite : `${step.suite} (${settings.join(' ')})`;
 }
 
+export function needsCluster(step: Step): boolean {
+  return 'suite' in step && step.suite === 'e2e';
+}
+
 /** Returns why a step cannot run in `environment`, or undefined if it can. */
 export function missingRequirement(step: Step, environment: NodeJS.ProcessEnv): string | undefined {
-  if ('command' in step) {
-    return step.needsAuditLog && !environment['QUORATE_E2E_AUDIT_LOG']
-      ? 'it needs an API server audit log, and QUORATE_E2E_AUDIT_LOG is not set (see test/e2e/README.md)'
-      : undefined;
-  }
-  if (step.needsVariable !== undefined && !environment[step.needsVariable]) {
-    return `${step.needsVariable} is not set (see test/e2e/README.md)`;
-  }
-  return step.suite === 'e2e' && !environment['KUBECONFIG']
+  return needsCluster(step) && !environment['KUBECONFIG']
     ? 'it needs a Kubernetes cluster, and KUBECONFIG is not set (see test/e2e/README.md)'
     : undefined;
 }
 
 /** These variables change which tests run or which inputs they get, so only a group's own steps may set them. */
 const SELECTING_VARIABLES =
-  /^(QUORATE_(TEST_(ETCD|SEED)|E2E_SECURITY|\w+_SEED|KILLS|RECOVERIES|SOAK)|SIM_(SEED|STEPS|MIGRATION_FACTOR)|HISTORY_(SEED|RUNS))$/;
+  /^(QUORATE_(TEST_(ETCD|SEED)|E2E_SECURITY|\w+_SEED|KILLS|RECOVERIES|SOAK)|SIM_(SEED|STEPS|MIGRATION_FACTOR)|HISTORY_(SEED|RUNS)|CAMPAIGN_(SEEDS?|STEPS))$/;
 
 export function selectingVariablesIn(environment: NodeJS.ProcessEnv): readonly string[] {
   return Object.keys(environment).filter((name) => SELECTING_VARIABLES.test(name));

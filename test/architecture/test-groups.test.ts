@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { filesOfStep, type TestStep } from '../../scripts/test-groups/test-group.ts';
 import { allTestFiles } from '../../scripts/test-suites.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
-import { GATE, SHARDS } from '../test-groups.ts';
+import { GATE, groupsNamed, SHARDS } from '../test-groups.ts';
 import { readSources, readText } from './source-files.ts';
 
 const STEPS = [...GATE, ...SHARDS].flatMap(({ steps }) => steps).filter((step) => 'suite' in step);
@@ -66,27 +66,25 @@ describe('test/test-groups.ts', () => {
     );
   });
 
-  it('has its shards in the nightly workflow, except those that kind cannot run', () => {
-    const { jobs } = parse(readText('.github/workflows/nightly.yaml'));
-    const nightly = [
-      ...jobs.local.strategy.matrix.shard,
-      ...jobs.kind.strategy.matrix.shard,
-      'release',
-      'minio',
-    ];
-    const notOnKind = [
-      'on-call',
-      'on-call-operator',
-      'e2e-applications',
-      'e2e-bitnami',
-      'e2e-platform',
-      'e2e-overlaps',
-      'e2e-chart-overlaps',
-      'kubernetes-1.29',
-      'e2e-site-loss',
-      'rbac',
-    ];
-    assert.deepEqual([...nightly, ...notOnKind].toSorted(), SHARDS.map(({ name }) => name).toSorted());
+  it('has its shards in the nightly workflow, which has the history and cannot skip a test', () => {
+    const { strategy, steps } = parse(readText('.github/workflows/nightly.yaml')).jobs.shard;
+    assert.deepEqual(
+      [...strategy.matrix.shard, 'rbac'],
+      SHARDS.map(({ name }) => name),
+    );
+    assert.equal(steps[0].with['fetch-depth'], 0);
+    assert.ok(steps.some(({ run = '' }) => run.includes('make qualify')));
+  });
+
+  it('accepts the names of former shards', () => {
+    const names = `etcd-3.5 etcd-3.7 slow minio random restore-simulation migration-simulation chart-simulation
+      kubernetes-newest kubernetes-1.29 e2e-data e2e-restores e2e-restore-kills e2e-migration-kills e2e-migration-faults
+      e2e-imports e2e-configuration e2e-chart-faults e2e-chart-helm-3 e2e-chart-faults-helm-3 e2e-chart-gitops e2e-bitnami
+      e2e-applications e2e-site-loss e2e-damage e2e-loads e2e-overlaps e2e-outages e2e-maintenance e2e-plain on-call-operator`;
+    assert.deepEqual(
+      names.split(/\s+/).filter((name) => groupsNamed(name).length === 0),
+      [],
+    );
   });
 });
 

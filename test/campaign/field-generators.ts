@@ -137,7 +137,7 @@ export const GENERATORS: ReadonlyMap<string, Generator> = new Map<string, Genera
   optional('onSuperseded', 'Stop'),
 ]);
 
-const OTHER_ISSUER = 'needs certificates from another issuer; see the shard e2e-configuration';
+const OTHER_ISSUER = 'needs certificates from another issuer; see the shard e2e-security';
 
 /** The fields without a generator, each with its reason. */
 export const UNDRAWN_FIELDS: Readonly<Record<string, string>> = {

@@ -12,10 +12,8 @@ import { BITNAMI, type Layout, startForeignEtcd } from './support/foreign-etcd.t
 import { writeForeignChart } from './support/foreign-release.ts';
 import { type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
 import type { Testbed } from './support/testbed.ts';
-import { startWriter } from './support/writer.ts';
 
 const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
-const WAIT = ['--wait', '--wait-for-jobs'];
 
 /** With these labels, the new Pods match the selector of the old StatefulSet. */
 const SAME_SELECTOR = { podLabels: { app: NAME, [HELPER_LABEL]: NAME } };
@@ -124,17 +122,6 @@ function testSwitches(): void {
 
 function testLastRelease(): void {
   const options = { minutes: 20, lenient: EARLIER_RELEASE, skip: whyNotBuilt(LAST_RELEASE_COMMIT) };
-
-  e2eTest('a release of the last version with TLS upgrades and rolls back', options, async (testbed) => {
-    const release = await openRelease(testbed);
-    release.use(await earlierRelease(testbed, LAST_RELEASE_COMMIT));
-    await release.apply({ tls: { enabled: true } });
-    const writer = await startWriter({ testbed, space: testbed.space, name: NAME }, [], `${NAME}-connection`);
-    release.use(currentRelease(testbed));
-    await release.apply({});
-    await release.helm('rollback', release.release, '1', ...WAIT);
-    await writer.finish();
-  });
 
   e2eTest('a switch that the last version has begun continues', options, async (testbed) => {
     const { view } = testbed.space;

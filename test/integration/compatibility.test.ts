@@ -5,37 +5,47 @@ import { mkdtempDisposableSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { ACCEPTED_CHANGES, LAST_RELEASE } from '../../scripts/compatibility/accepted-changes.ts';
+import { ACCEPTED_CHANGES } from '../../scripts/compatibility/accepted-changes.ts';
+import { CHANGES_SINCE_FIRST_CHART } from '../../scripts/compatibility/changes-since-d8f18d8e.ts';
 import { type Facts, findBreakingChanges } from '../../scripts/compatibility/compare-interfaces.ts';
 import { readInterface } from '../../scripts/compatibility/read-interface.ts';
-import { whyNotBuilt } from '../../scripts/tools/ensure-earlier-release.ts';
+import {
+  CHART_FORMAT_1_COMMIT,
+  LAST_RELEASE_COMMIT,
+  whyNotBuilt,
+} from '../../scripts/tools/ensure-earlier-release.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CURRENT = readInterface(ROOT);
 
-it('nothing was removed or tightened since the last release, unless it is listed with its reason', () => {
-  assert.equal(whyNotBuilt(LAST_RELEASE), undefined);
+function interfaceAt(commit: string) {
+  assert.equal(whyNotBuilt(commit), undefined);
   using release = mkdtempDisposableSync(join(tmpdir(), 'quorate-release-'));
   const archive = join(release.path, 'source.tar');
-  execFileSync('git', ['-C', ROOT, 'archive', `--output=${archive}`, LAST_RELEASE]);
+  execFileSync('git', ['-C', ROOT, 'archive', `--output=${archive}`, commit]);
   execFileSync('tar', ['-xf', archive, '-C', release.path]);
   symlinkSync(join(ROOT, 'node_modules'), join(release.path, 'node_modules'));
+  return readInterface(release.path);
+}
 
-  const found = findBreakingChanges(readInterface(release.path), CURRENT);
-  const accepted = ACCEPTED_CHANGES.flatMap(({ changes }) => changes);
-  assert.deepEqual(
-    {
-      'undo these, or list them in scripts/compatibility/accepted-changes.ts': found.filter(
-        (each) => !accepted.includes(each),
-      ),
-      'remove these from that list': accepted.filter((each) => !found.includes(each)),
-    },
-    {
-      'undo these, or list them in scripts/compatibility/accepted-changes.ts': [],
-      'remove these from that list': [],
-    },
-  );
-});
+// The earlier baseline also accepts the later changes.
+for (const [commit, own, later] of [
+  [LAST_RELEASE_COMMIT, ACCEPTED_CHANGES, []],
+  [CHART_FORMAT_1_COMMIT, CHANGES_SINCE_FIRST_CHART, ACCEPTED_CHANGES],
+] as const) {
+  it(`nothing was removed or tightened since ${commit}, unless it is listed with its reason`, () => {
+    const found = findBreakingChanges(interfaceAt(commit), CURRENT);
+    const listed = own.flatMap(({ changes }) => changes);
+    const accepted = [...listed, ...later.flatMap(({ changes }) => changes)];
+    assert.deepEqual(
+      {
+        'undo these, or list them in scripts/compatibility': found.filter((each) => !accepted.includes(each)),
+        'remove these from that list': listed.filter((each) => !found.includes(each)),
+      },
+      { 'undo these, or list them in scripts/compatibility': [], 'remove these from that list': [] },
+    );
+  });
+}
 
 const SIZE = 'EtcdCluster/v1alpha1.spec.size';
 

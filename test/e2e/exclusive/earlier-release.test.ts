@@ -10,15 +10,11 @@ import {
   installRelease,
 } from '../support/earlier-release.ts';
 import { assertEqualHashes, assertMembers } from '../support/oracle.ts';
+import { assertOneByOne, rollOut, SIZE } from '../support/release-rollout.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { withAuth } from '../support/security-mode.ts';
 import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
-import { type Replacement, watchReplacements } from '../support/watch-replacements.ts';
 import { startWriter } from '../support/writer.ts';
-
-const SIZE = 3;
-/** Covers the replacement of six members, one at a time, on two CPU cores. */
-const ROLL_MS_MAX = 400_000;
 
 e2eTest(
   'clusters of format 1 are upgraded to this release and downgraded again, member by member, while clients write',
@@ -57,27 +53,6 @@ e2eTest(
     }
   },
 );
-
-/** Waits until every Pod has a new template revision, and returns the replacements. */
-async function rollOut(cluster: TestCluster): Promise<readonly Replacement[]> {
-  const { testbed, space, name } = cluster;
-  const before = new Map(cluster.pods().map((pod) => [pod.name, pod.revision]));
-  const watch = watchReplacements(cluster);
-  const isNew = (): boolean =>
-    cluster.pods().length === SIZE &&
-    cluster.pods().every((pod) => !pod.deleting && pod.revision !== before.get(pod.name));
-  await space.view.until(`every Pod of ${name} runs the other release`, isNew, ROLL_MS_MAX);
-  await cluster.untilSettled({ size: SIZE });
-  const replaced = watch.stop();
-  testbed.note(`${name}: ${replaced.map(({ pod }) => pod).join(', ')}`);
-  return replaced;
-}
-
-function assertOneByOne(replaced: readonly Replacement[]): void {
-  for (const { pod, others } of replaced) {
-    assert.deepEqual(others, [], `Pods that did not serve when ${pod} was replaced`);
-  }
-}
 
 /**
  * Deletes a member of the new release with its volume, while older members still run. Returns the UID of the deleted

@@ -17,10 +17,10 @@ const COMMAND_MS_MAX = 5 * 60_000;
  * A wrapper for kubectl. kubectl finds a plugin only if no flag precedes its name, and the kubectl of the run may add
  * flags.
  */
-const KUBECTL = `#!/bin/sh
+const wrapperOf = (plugin: string | undefined): string => `#!/bin/sh
 if [ "$1" = etcd ]; then
   shift
-  exec '${process.execPath}' '${PLUGIN}' "$@"
+  exec ${plugin === undefined ? `'${process.execPath}' '${PLUGIN}'` : `'${plugin}'`} "$@"
 fi
 `;
 
@@ -42,10 +42,10 @@ export type Terminal = {
 };
 
 /** Returns a terminal. The `kubectl` wrapper is written to `folder`. */
-export function openTerminal({ facts, signal }: Testbed, folder: string): Terminal {
+export function openTerminal({ facts, signal, plugin }: Testbed, folder: string): Terminal {
   const program = join(folder, 'kubectl');
   // The original PATH keeps the wrapper from finding itself.
-  writeFileSync(program, `${KUBECTL}PATH='${process.env['PATH']}' exec ${facts.kubectl} "$@"\n`);
+  writeFileSync(program, `${wrapperOf(plugin)}PATH='${process.env['PATH']}' exec ${facts.kubectl} "$@"\n`);
   chmodSync(program, 0o755);
   const kubectl = createKubectl(program, undefined, signal);
   const shell = createKubectl('/bin/sh', undefined, signal);

@@ -17,6 +17,8 @@ export type TestNamespace = {
 };
 
 export type Testbed = {
+  /** The launcher of `kubectl etcd`, if it is not the plugin of this checkout. */
+  readonly plugin?: string;
   readonly t: TestContext;
   readonly facts: E2eRunInfo;
   /** Whether the namespaces deny traffic by default, have a quota, and have their Pods changed by a webhook. */

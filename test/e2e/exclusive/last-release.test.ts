@@ -1,0 +1,115 @@
+/** Upgrades from the last release and rolls back, with TLS, users and backups, while a client writes. */
+
+import assert from 'node:assert/strict';
+import { LAST_RELEASE_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
+import { valueAt } from '../../../src/api/validation/value-at-field-path.ts';
+import { applyBackup, keysOf, put, restore, runSchedule } from '../support/backup-steps.ts';
+import { e2eTest } from '../support/e2e-test.ts';
+import {
+  currentRelease,
+  EARLIER_RELEASE,
+  earlierRelease,
+  installRelease,
+} from '../support/earlier-release.ts';
+import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
+import { assertEqualHashes, assertMembers } from '../support/oracle.ts';
+import { assertOneByOne, rollOut, SIZE } from '../support/release-rollout.ts';
+import { withAuth } from '../support/security-mode.ts';
+import { openTerminal } from '../support/terminal.ts';
+import { applyCluster } from '../support/test-cluster.ts';
+import { untilObject } from '../support/watch-object.ts';
+import { startWriter } from '../support/writer.ts';
+
+const OPTIONS = { minutes: 25, lenient: EARLIER_RELEASE, skip: whyNotBuilt(LAST_RELEASE_COMMIT) };
+
+e2eTest(
+  'the operator is upgraded from the last release and rolled back, and every point stays restorable',
+  OPTIONS,
+  async (testbed) => {
+    const [last, current] = [await earlierRelease(testbed, LAST_RELEASE_COMMIT), currentRelease(testbed)];
+    try {
+      await installRelease(testbed, last);
+      const cluster = await applyCluster(testbed, { spec: { size: SIZE, security: withAuth('demo') } });
+      await cluster.untilSettled({ size: SIZE });
+      await applyBackup(cluster, 'nightly', { schedule: '@yearly', continuous: { maxLag: '1s' } });
+      const writer = await startWriter(cluster);
+
+      /** Writes a key, and returns a time at which the archive has it. */
+      const mark = async (phase: string): Promise<string> => {
+        await runSchedule(cluster, phase);
+        await put(cluster, `phase/${phase}`, 'yes');
+        const timeMs = Date.now();
+        const check = (backup: unknown): boolean =>
+          Date.parse(String(valueAt(backup, 'status.archive.newestTime'))) > timeMs + 2_000;
+        await untilObject(testbed, {
+          kind: 'etcdbackup',
+          name: 'nightly',
+          what: 'the archive is current',
+          check,
+        });
+        return new Date(timeMs + 1_000).toISOString();
+      };
+      const times = [await mark('before')];
+      for (const [phase, release] of [
+        ['upgraded', current],
+        ['back', last],
+      ] as const) {
+        await writer.section(phase);
+        const rolled = rollOut(cluster);
+        await installRelease(testbed, release);
+        assertOneByOne(await rolled);
+        times.push(await mark(phase));
+      }
+      await writer.finish();
+      await assertMembers(cluster);
+      await assertEqualHashes(cluster);
+
+      const rolled = rollOut(cluster);
+      await installRelease(testbed, current);
+      await rolled;
+      for (const [index, time] of [...times.entries()].toReversed()) {
+        const source = { backupName: 'nightly', pointInTime: { time } };
+        await restore(testbed.space, `point-${index}`, {
+          ...source,
+          clusterName: 'demo',
+          restoreType: 'Replace',
+        });
+        await cluster.untilSettled({ size: SIZE });
+        assert.equal(Object.keys(await keysOf(cluster, 'phase/')).length, index + 1);
+      }
+    } finally {
+      await installRelease(testbed, current);
+    }
+  },
+);
+
+e2eTest(
+  'the etcd chart is upgraded from the last release and rolled back, and its backups restore',
+  OPTIONS,
+  async (testbed) => {
+    const { space, folder } = testbed;
+    const release = await openRelease(testbed);
+    release.use(await earlierRelease(testbed, LAST_RELEASE_COMMIT));
+    await release.apply({ tls: { enabled: true }, backup: await backupValues(testbed) });
+    const writer = await startWriter({ testbed, space, name: NAME }, [], `${NAME}-connection`);
+    await release.backUp('before');
+
+    await writer.section('upgraded');
+    release.use(currentRelease(testbed));
+    await release.apply({});
+    const etcdctl = (words: string) =>
+      openTerminal(testbed, folder).type(`kubectl etcd -n ${space.namespace} shell ${NAME} -- ${words}`);
+    await etcdctl('user add application:secret');
+    await release.backUp('upgraded');
+
+    await writer.section('back');
+    await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
+    await release.backUp('back');
+    await writer.finish();
+
+    await release.apply({});
+    await etcdctl('user delete application');
+    await release.apply({ restore: { name: 'newest' } });
+    assert.match(await etcdctl('user list'), /application/);
+  },
+);

@@ -1,0 +1,54 @@
+/** A qualification passes only if every part of every group has passed. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  beginQualification,
+  remainingOf,
+  verdictOf,
+  withResult,
+} from '../../scripts/test-groups/qualification.ts';
+import type { StepResult } from '../../scripts/test-groups/run-group.ts';
+
+const STEP = { suite: 'e2e', files: ['a', 'b'], env: { CAMPAIGN_SEED: '1' } } as const;
+const GROUP = { name: 'shard', description: '', budgetMinutes: 1, steps: [STEP] };
+const [A, B] = ['test/e2e/a.test.ts', 'test/e2e/b.test.ts'];
+const BOTH = [A, B].map((file) => ({ file, isPassed: true }));
+
+function after(result: Partial<StepResult>, allowedSkips: readonly string[] = []) {
+  const whole = { step: STEP, seconds: 60, records: [], problems: [], files: BOTH, ...result };
+  return withResult(beginQualification('first'), GROUP.name, whole, allowedSkips);
+}
+
+test('an interrupted run resumes with the files that have not ended, also with another seed', () => {
+  const record = after({ files: BOTH.slice(0, 1), problems: ['interrupted'], isInterrupted: true });
+  const step = { ...STEP, env: { CAMPAIGN_SEED: '2' } };
+  assert.equal(verdictOf(GROUP, record), 'NOT RUN');
+  assert.deepEqual(remainingOf({ ...GROUP, steps: [step] }, record).steps, [{ ...step, files: ['b'] }]);
+});
+
+test('a failed file is repeated only on a later commit, and its failure stays in the report', () => {
+  const record = after({
+    files: [
+      { file: A, isPassed: true },
+      { file: B, isPassed: false },
+    ],
+    problems: ['exited'],
+  });
+  assert.deepEqual([verdictOf(GROUP, record), remainingOf(GROUP, record).steps], ['FAILED', []]);
+
+  const later = beginQualification('second', record);
+  assert.deepEqual(remainingOf(GROUP, later).steps, [{ ...STEP, files: ['b'] }]);
+  assert.match(later.failures.join(), /^first shard: .*b.test.ts: exited$/);
+  assert.deepEqual(remainingOf(GROUP, beginQualification('second', record, ['shard'])).steps, [STEP]);
+});
+
+test('a skipped test fails unless its file is listed', () => {
+  const records = [{ file: A, name: 'x', verdict: 'skipped', seconds: 0, skipReason: 'no root' }] as const;
+  assert.equal(verdictOf(GROUP, after({ records })), 'FAILED');
+  assert.equal(verdictOf(GROUP, after({ records }, [A])), 'passed');
+});
+
+test('a step fails if its time ran out, or if it failed outside its files', () => {
+  assert.equal(verdictOf(GROUP, after({ files: [], problems: ['timed out'] })), 'FAILED');
+  assert.equal(verdictOf(GROUP, after({ problems: ['a call was denied'] })), 'FAILED');
+});
