@@ -131,3 +131,17 @@ test('a write whose response is lost is repeated, and counts once', async (t) =>
   const { created, skipped } = await etcd.restore({}, { keys: { ...keys, write } });
   assert.deepEqual([created, skipped.modified], [3, 0]);
 });
+
+test('free pages do not count as space, because large values cannot use them', async (t) => {
+  await using etcd = await afterMistake(t);
+  for (let index = 0; index < 100; index++) {
+    await etcd.client.put('busy').value(LARGE);
+  }
+  const { header } = await etcd.client.delete().key('busy');
+  await etcd.client.kv.compact({ revision: header.revision, physical: true });
+  const quotaBytes = Number((await etcd.client.maintenance.status()).dbSize) + 50_000;
+  await assert.rejects(etcd.restore({}, { quotaBytes }), /the quota leaves.*defragment/);
+
+  await etcd.client.maintenance.defragment();
+  assert.equal((await etcd.restore({}, { quotaBytes })).created, 3);
+});

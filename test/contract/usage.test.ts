@@ -66,6 +66,30 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
+test('a defragmentation also frees the partly empty pages that a compaction leaves', async (t) => {
+  await using etcd = await startSingleMember(t, TRIED_ETCD_VERSIONS[0] ?? '', { 'max-txn-ops': 100 });
+  const { client, cluster, file } = etcd;
+  for (let round = 0; round < 100; round++) {
+    const success = Array.from({ length: 100 }, (_, index) => ({
+      request_put: {
+        key: Buffer.from(index % 5 ? `busy/${index}` : `kept/${round}/${index}`),
+        value: Buffer.alloc(500),
+      },
+    }));
+    await client.kv.txn({ success });
+  }
+  const { header } = await client.delete().key('busy/1');
+  await client.kv.compact({ revision: header.revision, physical: true });
+
+  const report = await measureCluster(cluster, file, OPTIONS, () => undefined, t.signal);
+  await client.maintenance.defragment();
+  assertNear(
+    report.freedByDefragmentationBytes,
+    report.databaseBytes - Number((await client.maintenance.status()).dbSize),
+  );
+  assert.equal(report.freedByCompactionBytes, 0);
+});
+
 test('the tree stays small if no two keys share a prefix, and an empty etcd has no keys', async (t) => {
   await using etcd = await startSingleMember(t, TRIED_ETCD_VERSIONS[0] ?? '', { 'max-txn-ops': 10_000 });
   const measure = () => measureCluster(etcd.cluster, etcd.file, OPTIONS, () => undefined, t.signal);

@@ -36,8 +36,8 @@ export class KeysRefusedError extends Error {
   readonly code = 'KEYS_NOT_RESTORED';
 }
 
-/** The Job keeps about 400 bytes for each key. */
-const KEYS_MAX = 1_000_000;
+/** The Job keeps about 600 bytes for each key. */
+const KEYS_MAX = 500_000;
 /** For each request, etcd counts all keys to the end of the range, so keys are listed in large pages. */
 const KEYS_PER_PAGE = 10_000;
 /** With the default request limit, these values take at most 96 MiB. */
@@ -73,6 +73,7 @@ export async function restoreKeys(
   if (result.overwritten + result.deleted > 0) {
     await deps.backUp();
   }
+  cluster.disconnect();
 
   const counts = { created: 0, overwritten: 0, deleted: 0 };
   const skipped = { ...result.skipped };
@@ -110,6 +111,11 @@ class LiveCluster {
 
   range(range: RangeRequest): Promise<KeyPage | 'compacted'> {
     return this.call((url) => this.#deps.keys.range(url, range, this.#signal));
+  }
+
+  /** Makes the next call check the cluster ID again. The gRPC client reconnects silently while it is idle. */
+  disconnect(): void {
+    this.#url = undefined;
   }
 
   async call<T>(request: (clientUrl: string) => Promise<Answer<T>>): Promise<T> {
@@ -235,9 +241,10 @@ async function readLiveKeys(
   return { live, revision };
 }
 
-const FREE_SPACE = 'free space as `kubectl etcd usage` shows, or raise the quota';
+const FREE_SPACE =
+  'compact and defragment as `kubectl etcd usage` shows, or raise the quota and wait for the rollout';
 
-/** etcd reuses free pages, so only the space in use counts. */
+/** The quota applies to the size of the file. Free pages do not count, because a large value needs adjacent ones. */
 async function checkSpace(
   deps: RestoreKeysDeps,
   stored: Keys<StoredKey>,
@@ -257,7 +264,7 @@ async function checkSpace(
     (sum, key) => sum + (stored.get(key)?.bytes ?? key.length + REVISION_BYTES),
     0,
   );
-  const left = deps.quotaBytes - Math.max(0, ...statuses.map(({ dbSizeInUseBytes }) => dbSizeInUseBytes));
+  const left = deps.quotaBytes - Math.max(0, ...statuses.map(({ dbSizeBytes }) => dbSizeBytes));
   if (bytes * SPACE_FACTOR > left) {
     const [needed, free] = [bytes * SPACE_FACTOR, Math.max(0, left)].map((each) => Math.ceil(each / 2 ** 20));
     throw new KeysRefusedError(

@@ -1,5 +1,6 @@
 /** The entry point of a Job that restores keys. It builds the data like a full restore, but never serves it to a member. */
 
+import { rm } from 'node:fs/promises';
 import { databaseOf } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
@@ -101,6 +102,9 @@ export async function restoreKeysFromStore(
     onSelected,
     signal,
   );
+
+  // In the etcd chart, the work volume can outlive this Pod.
+  await using _ = { [Symbol.asyncDispose]: () => rm(dataDirectory, { recursive: true, force: true }) };
 
   using cluster = await connectToEtcdCluster({ cluster: { name }, backup: config.restore, members });
   const keys = await restoreKeys(

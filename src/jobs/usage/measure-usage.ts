@@ -4,7 +4,7 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { walkBoltLeaves } from '../../adapters/etcd/read-bbolt-bucket.ts';
+import { PAGE_HEADER_BYTES, walkBoltLeaves } from '../../adapters/etcd/read-bbolt-bucket.ts';
 import { readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { type StoredRevision, walkStoredRevisions } from '../../adapters/etcd/walk-stored-revisions.ts';
 import { escapeKey } from '../../model/escape-key.ts';
@@ -17,6 +17,7 @@ const CHILDREN_MAX = 10;
 const PERCENT_STEP = 10;
 /** A snapshot ends with a hash after its last page. */
 const PAGE_ALIGNMENT = 512;
+const PAGE_BYTES = 4_096;
 
 type Node = {
   readonly prefix: Buffer;
@@ -62,15 +63,40 @@ export async function measureUsage(
     keys,
     liveBytes,
     historyBytes,
-    freedByDefragmentationBytes: databaseBytes - inUseBytes,
-    freedByCompactionBytes: Math.round((keyPageBytes * historyBytes) / Math.max(1, totalBytes)),
+    freedByDefragmentationBytes: Math.max(0, databaseBytes - leaseBytes - tally.allPages.bytes),
+    freedByCompactionBytes:
+      tally.revision > compactRevision ? Math.max(0, tally.allPages.bytes - tally.livePages.bytes) : 0,
     prefixes: [...children],
     largestKeys: largest.entries.map(({ key, score }) => ({ key: escapeKey(key), bytes: score })),
     mostRewrittenKeys: rewritten.entries.map(({ key, score }) => ({ key: escapeKey(key), revisions: score })),
   };
 }
 
+/** Computes the size of the pages into which a defragmentation packs revisions. It fills each page to 90%. */
+class PackedPages {
+  #closedBytes = 0;
+  #openBytes = PAGE_HEADER_BYTES;
+  #entries = 0;
+
+  get bytes(): number {
+    return this.#closedBytes + Math.ceil(this.#openBytes / PAGE_BYTES) * PAGE_BYTES;
+  }
+
+  add(bytes: number): void {
+    // A page grows until it has two entries.
+    if (this.#entries >= 2 && this.#openBytes + bytes > 0.9 * PAGE_BYTES) {
+      this.#closedBytes = this.bytes;
+      this.#openBytes = PAGE_HEADER_BYTES;
+      this.#entries = 0;
+    }
+    this.#openBytes += bytes;
+    this.#entries++;
+  }
+}
+
 class Tally {
+  readonly allPages = new PackedPages();
+  readonly livePages = new PackedPages();
   readonly root = nodeOf(Buffer.alloc(0));
   readonly largest = new Ranking();
   readonly rewritten = new Ranking();
@@ -108,6 +134,10 @@ class Tally {
     const levels = this.#descend(stored);
     const revisions = this.#counts.totalOf(this.#hash);
     const isLive = this.#counts.take(this.#hash) === 0 && !stored.isDeletion;
+    this.allPages.add(stored.bytes);
+    if (isLive) {
+      this.livePages.add(stored.bytes);
+    }
 
     for (let level = 0; level < levels; level++) {
       const node = this.#path[level] ?? this.root;

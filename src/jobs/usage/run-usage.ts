@@ -3,7 +3,7 @@
  * Pod, and the key names reach no log.
  */
 
-import { writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { membersSchema } from '../../resources/backup/backup-job-config.ts';
@@ -40,7 +40,9 @@ export async function runUsage(
 
   using cluster = await connectToEtcdCluster({ cluster: { name }, backup: { namespace }, members });
   const onProgress = (progress: string): void => void send({ progress });
-  const report = await measureCluster(cluster, join(WORK_PATH, 'snapshot.db'), config, onProgress, signal);
+  // In the etcd chart, the work volume can outlive this Pod.
+  await using folder = await mkdtempDisposable(join(WORK_PATH, 'usage-'));
+  const report = await measureCluster(cluster, join(folder.path, 'snapshot.db'), config, onProgress, signal);
   await send({ report });
 }
 

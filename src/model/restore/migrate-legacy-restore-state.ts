@@ -7,20 +7,23 @@ import { REVISION_MARGIN } from '../restore-revision-bump.ts';
 import type { RestoreFacts, RestoreRequest } from './state-machine-types.ts';
 import { withFinished } from './state-transitions.ts';
 
-export function migrateLegacyRestoreState(facts: RestoreFacts): RestoreRecord {
-  const { formation, source } = facts.stored;
+/** Returns the record of a cluster that has no EtcdRestores. */
+export function emptyRestoreRecord({ formation, source }: RestoreFacts['stored']): RestoreRecord {
   const wasRestored = source !== undefined || formation.generation > 1;
-  const empty: RestoreRecord = {
+  return {
     history: [],
     // Each restore of format 1 raised the revision by the margin.
     revisionFloor: wasRestored ? formation.generation * REVISION_MARGIN : 0,
     // Adopted volumes, or a re-created ConfigMap, show restores that left no trace here.
     ...(wasRestored && source === undefined ? { isHistoryIncomplete: true } : {}),
   };
+}
+
+export function migrateLegacyRestoreState(facts: RestoreFacts): RestoreRecord {
   const record = facts.requests.reduce(
     (sum, { name, uid, specDigest, result }) =>
       result === undefined ? sum : withFinished(sum, { name, uid, specDigest, ...result }),
-    empty,
+    emptyRestoreRecord(facts.stored),
   );
   const active = fencingOf(facts, record) ?? cutoverOf(facts, record);
   return active === undefined ? record : { ...record, active };

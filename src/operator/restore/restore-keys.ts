@@ -1,7 +1,19 @@
 /** Runs a restore of type Keys. It changes no member, so it needs no state machine: the status shows whether its Job has finished. */
 
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { RestoreKeys, RestorePhase } from '../../api/types/etcd-restore.ts';
+import { readStoredState } from '../../model/restore/config-map-state.ts';
+import { emptyRestoreRecord } from '../../model/restore/migrate-legacy-restore-state.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
+import { finishedEntry, withFinished } from '../../model/restore/state-transitions.ts';
+import {
+  type FinishedRestore,
+  formatRestoreRecord,
+  RESTORES_KEY,
+  type RestoreRecord,
+} from '../../model/restore-progress-record.ts';
+import { CONFIG_MAP } from '../../resources/kubernetes-resource-kinds.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { KEYS_FINISHED } from '../../resources/restore/restore-keys-request.ts';
 import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
@@ -11,7 +23,8 @@ import type { RestoreDeps } from './controller-dependencies.ts';
 import { findBackup } from './gather-state-machine-input.ts';
 import { resolveRestore } from './resolve-restore-job-inputs.ts';
 import { observeRestoreJob, STARTING_JOB, startJob, stopJob } from './restore-jobs.ts';
-import type { DesiredRestoreStatus } from './restore-status.ts';
+import { requestOf } from './restore-request.ts';
+import { type DesiredRestoreStatus, repetitionText } from './restore-status.ts';
 
 /** The phase for each reason that the Job reports while it works. */
 const PHASES: Readonly<Record<string, RestorePhase>> = {
@@ -26,13 +39,23 @@ export async function reconcileKeysRestore(
   signal: AbortSignal,
 ): Promise<Objection | DesiredRestoreStatus> {
   const { namespace, uid, spec, status } = restore;
+  const observed = deps.observe(`${namespace}/${spec.clusterName}`);
   if (status.job?.reason === KEYS_FINISHED) {
+    await (spec.dryRun || observed === undefined
+      ? undefined
+      : recordCompletion(deps, restore, observed, signal));
     return { phase: 'Completed', reason: spec.dryRun ? 'DryRun' : 'Completed', message: status.job.message };
   }
 
-  const observed = deps.observe(`${namespace}/${spec.clusterName}`);
   if (observed === undefined) {
     return { reason: 'ClusterMissing', message: `The EtcdCluster ${spec.clusterName} does not exist.` };
+  }
+  const earlier = findEarlierRun(
+    observed.record.kind === 'present' ? observed.record.restores : undefined,
+    restore,
+  );
+  if (earlier !== undefined) {
+    return { phase: 'Failed', reason: 'AlreadyRan', message: repetitionText(earlier) };
   }
   const source = await findBackup(deps, restore, signal);
   if (source === undefined || 'reason' in source) {
@@ -65,6 +88,40 @@ export async function reconcileKeysRestore(
 
   const obstacle = findObstacle(observed) ?? (await backUpFirst(deps, restore, observed, signal));
   return obstacle ?? { ...(await startJob(deps, resolved, signal)), phase: 'Pending' };
+}
+
+function findEarlierRun(
+  record: RestoreRecord | undefined,
+  restore: CachedRestore,
+): FinishedRestore | undefined {
+  const { name, specDigest } = requestOf(restore, undefined);
+  return record?.history.find((each) => each.name === name && each.specDigest === specDigest);
+}
+
+/** If a tool re-created the object without its status, a second run would bring back keys that were deleted on purpose. */
+async function recordCompletion(
+  deps: RestoreDeps,
+  restore: CachedRestore,
+  { namespace, name }: ClusterObservation,
+  signal: AbortSignal,
+): Promise<void> {
+  const place = { namespace, name: objectNamesOf(name).formation };
+  const live = valueOrRetry('the formation ConfigMap', await deps.reader.read(CONFIG_MAP, place, signal));
+  const stored = readStoredState(live?.data ?? {});
+  if (live === undefined || 'invalid' in stored || findEarlierRun(stored.restores, restore) !== undefined) {
+    return;
+  }
+
+  const result = { reason: 'Completed', message: 'The keys were restored.' };
+  const entry = finishedEntry(
+    requestOf(restore, undefined),
+    'Completed',
+    result,
+    Date.parse(deps.clock.timestamp()),
+  );
+  const restores = withFinished(stored.restores ?? emptyRestoreRecord(stored), entry);
+  const data = { ...live.data, [RESTORES_KEY]: formatRestoreRecord(restores) };
+  valueOrRetry('the formation ConfigMap', await deps.records.update(CONFIG_MAP, { ...live, data }, signal));
 }
 
 function findObstacle({ name, record, statefulSet }: ClusterObservation): Objection | undefined {

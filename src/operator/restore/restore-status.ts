@@ -69,7 +69,7 @@ function phaseOf({ state }: Transaction, { reason }: Problem): RestorePhase {
   return reason === 'Downloading' ? 'Downloading' : 'Pending';
 }
 
-function repetitionText({ outcome, reason, at }: FinishedRestore): string {
+export function repetitionText({ outcome, reason, at }: FinishedRestore): string {
   const result = outcome === 'Failed' ? `failed with reason ${reason}` : 'completed';
   return `A restore with this name and spec ${result} at ${timestampOf(Date.parse(at))}, and a restore never runs twice. Nothing was changed. To restore again, create the EtcdRestore under a new name.`;
 }

@@ -74,13 +74,19 @@ async function prepareRestore(
       'for a release, --backup is a path in the backup store. --time and --revision need a directory, which ends with a slash, and --newest does not apply.',
     );
   }
-  if (time !== '' && !/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(time)) {
+  if (time !== '' && !isTimestamp(time)) {
     throw new PluginError(
       'REQUEST_REFUSED',
       '--time must have a date, a time and a zone, such as 2026-03-01T12:00:00Z.',
     );
   }
   return keysRestoreOfRelease(context, name, { path: backup, time, history, revision }, keys);
+}
+
+/** `Date.parse` accepts February 30. */
+function isTimestamp(text: string): boolean {
+  const [, day] = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d:[\d.]+(?:Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
+  return day !== undefined && !Number.isNaN(Date.parse(text)) && new Date(day).toISOString().startsWith(day);
 }
 
 function formatPreview({ keys, message }: KeysReport, options: KeysArguments): string {

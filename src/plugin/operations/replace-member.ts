@@ -76,27 +76,74 @@ export type ReplacedMember = {
 export async function replaceMember(
   context: CommandContext,
   cluster: string,
-  { name: member, uid, ordinal }: InspectedPod,
+  pod: InspectedPod,
   onProgress: (text: string) => void,
 ): Promise<ReplacedMember> {
+  onProgress('Asking the other members');
+  await checkAndDelete(context, cluster, pod);
+  return followReplacement(context, cluster, pod, onProgress);
+}
+
+/** A command that was killed leaves its lock behind. The checks of a running command take less time than this. */
+const LOCK_MS_MAX = 5 * 60_000;
+const UNLOCK_MS_MAX = 10_000;
+
+/** Keeps two commands from each counting on the member of the other. Returns undefined if another command has the lock. */
+async function lock(context: CommandContext, cluster: string): Promise<AsyncDisposable | undefined> {
+  const { api, namespace, signal } = context;
+  const place = { namespace, name: `${cluster}-replace-lock` };
+  const found = await checkedApi(context).find(CONFIG_MAP, place);
+  if (found !== undefined && Date.now() - Date.parse(found.metadata.creationTimestamp ?? '') > LOCK_MS_MAX) {
+    await api.remove(CONFIG_MAP, place, { uid: found.metadata.uid }, signal);
+  }
+
+  const created = await api.create(
+    CONFIG_MAP,
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: place },
+    signal,
+  );
+  if (created.kind === 'conflict') {
+    return undefined;
+  }
+  if (created.kind !== 'done') {
+    throw await explainFailure(context, { verb: 'create', type: CONFIG_MAP }, created);
+  }
+  const { uid } = created.value.metadata;
+  return {
+    [Symbol.asyncDispose]: async () =>
+      void (await api.remove(CONFIG_MAP, place, { uid }, AbortSignal.timeout(UNLOCK_MS_MAX))),
+  };
+}
+
+async function checkAndDelete(
+  context: CommandContext,
+  cluster: string,
+  { name: member, uid, ordinal }: InspectedPod,
+): Promise<void> {
   const { namespace } = context;
   const api = checkedApi(context);
-  onProgress('Asking the other members');
-  const [livePods, set, liveRecord, claim] = await Promise.all([
-    api.list(POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${cluster}` }),
-    api.find(STATEFUL_SET, { namespace, name: cluster }),
-    api.find(CONFIG_MAP, { namespace, name: objectNamesOf(cluster).formation }),
-    api.find(CLAIM, { namespace, name: claimNameOf(cluster, ordinal) }),
-  ]);
-  const pods = readPods(cluster, livePods);
-  const old = pods.find((pod) => pod.uid === uid);
-  const statefulSet = readStatefulSet(set);
-  const record = readRecord(liveRecord);
-
   const refuse = (why: string): never => {
     const message = `${member} was not replaced, because ${why}. Nothing was changed. Run \`kubectl etcd why ${cluster} -n ${namespace}\` for details.`;
     throw new PluginError('CLUSTER_NOT_WHOLE', message);
   };
+  await using _ =
+    (await lock(context, cluster)) ??
+    refuse(
+      'another command is replacing a member (the lock of a command that was killed expires after 5 minutes)',
+    );
+
+  const listPods = async () =>
+    readPods(cluster, await api.list(POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${cluster}` }));
+  const [pods, set, liveRecord, claim] = await Promise.all([
+    listPods(),
+    api.find(STATEFUL_SET, { namespace, name: cluster }),
+    api.find(CONFIG_MAP, { namespace, name: objectNamesOf(cluster).formation }),
+    api.find(CLAIM, { namespace, name: claimNameOf(cluster, ordinal) }),
+  ]);
+  const old = pods.find((pod) => pod.uid === uid);
+  const statefulSet = readStatefulSet(set);
+  const record = readRecord(liveRecord);
+
   if (old === undefined || ordinal >= (statefulSet?.replicas ?? 0)) {
     return refuse(old === undefined ? 'its Pod was re-created meanwhile' : 'a scale-down is removing it');
   }
@@ -109,8 +156,13 @@ export async function replaceMember(
     others: pods.filter((pod) => pod !== old && !pod.deleting).map(({ name }) => name),
     replacementProblem: old.ready ? whyReplacementMayNotStart({ statefulSet, pods }, false) : undefined,
   };
-  const why = await stopIfSafe(request, queriesOf(context, pods), () => deleteMember(context, old, claim));
-  return why === undefined ? followReplacement(context, cluster, old, onProgress) : refuse(why);
+  const why = await stopIfSafe(request, queriesOf(context, pods), async () => {
+    // A member keeps serving for a moment after a rollout or a drain has deleted its Pod.
+    const running = (await listPods()).filter(({ deleting }) => !deleting).map((pod) => pod.uid);
+    const stopping = pods.find((pod) => request.others.includes(pod.name) && !running.includes(pod.uid));
+    return stopping ? refuse(`${stopping.name} is stopping`) : deleteMember(context, old, claim);
+  });
+  return why === undefined ? undefined : refuse(why);
 }
 
 function queriesOf(context: CommandContext, pods: readonly InspectedPod[]): MemberQueries {
@@ -157,6 +209,8 @@ async function deletePod(context: CommandContext, { name, uid, isNodeLost }: Ins
 }
 
 const POLL_MS = 1_000;
+/** A running kubelet confirms the end of a Pod within this time after its grace period. */
+const KUBELET_MS_MAX = 15_000;
 /** A learner copies the largest database within this time. */
 const JOIN_MINUTES_MAX = 15;
 
@@ -175,8 +229,9 @@ async function followReplacement(
     const listed = await tryList(context, POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${cluster}` });
     const pod = readPods(cluster, listed ?? []).find(({ name }) => name === member);
     if (pod?.uid === old.uid) {
-      // Kubernetes needs up to a minute to notice that a node is lost.
-      await (pod.isNodeLost ? deletePod(context, pod) : undefined);
+      // A Pod that was not ready before its node was lost shows that only by outliving its grace period.
+      const isNodeLost = pod.isNodeLost || Date.now() > (pod.endsByMs ?? Infinity) + KUBELET_MS_MAX;
+      await (isNodeLost ? deletePod(context, { ...pod, isNodeLost }) : undefined);
       onProgress(`Waiting for the old Pod on ${previousNode} to stop`);
       continue;
     }

@@ -12,6 +12,7 @@ import type {
   RestoreSelection,
 } from '../../api/types/etcd-restore.ts';
 import { pickValidFields } from '../../api/validation/validate-against-crd-schema.ts';
+import { readSnapshotName } from '../../backup-catalog/backup-names.ts';
 import { jsonVariable } from '../../resources/backup/job-pod.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';
@@ -109,7 +110,8 @@ const UPGRADE = 'Upgrade the operator and its CRDs.';
 /** A newer backup can arrive after the preview. A point in time, and the path of one backup, select the same data again. */
 function pinned(source: Source, selection: RestoreSelection | undefined): Source {
   const { path, backup, pointInTime } = source;
-  const isSeries = path === undefined ? backup.spec.schedule !== undefined : path.endsWith('/');
+  const isSeries =
+    path === undefined ? backup.spec.schedule !== undefined : readSnapshotName(path) === undefined;
   return isSeries && selection?.history !== undefined
     ? { ...source, history: selection.history, pointInTime: pointInTime ?? { revision: selection.revision } }
     : source;
@@ -168,28 +170,34 @@ async function followJob(
       'status',
       parseJson(job.metadata.annotations?.[KEYS_STATUS_ANNOTATION] ?? '{}'),
     ).fields as EtcdRestoreStatus,
-    hasFailed:
-      job.status?.conditions?.some(({ type, status }) => type === 'Failed' && status === 'True') === true,
+    failure: job.status?.conditions?.find(({ type, status }) => type === 'Failed' && status === 'True'),
     failedPods: job.status?.failed ?? 0,
   });
 
   const sinceMs = performance.now();
-  const { status, failedPods } = await followObject(context, {
+  const { status, failure, failedPods } = await followObject(context, {
     type: JOB,
     name,
     read,
-    isDone: ({ status: { job }, hasFailed, failedPods }) => {
+    isDone: ({ status: { job }, failure, failedPods }) => {
       onProgress(job?.message ?? 'Waiting for the Pod of the Job to start.');
       const isStuck = job === undefined && (failedPods > 0 || performance.now() - sinceMs > START_MS_MAX * 5);
-      return job?.reason === KEYS_FINISHED || hasFailed || isStuck;
+      return job?.reason === KEYS_FINISHED || failure !== undefined || isStuck;
     },
   });
-  if (status.job !== undefined) {
+  if (status.job?.isError || status.job?.reason === KEYS_FINISHED) {
     return reportOf(status, status.job.message);
   }
 
   const [pod] =
     (await tryList(context, POD, { namespace: context.namespace, labelSelector: `job-name=${name}` })) ?? [];
+  if (status.job !== undefined) {
+    const ended = pod?.status?.containerStatuses?.find((each) => each.name === 'job')?.state?.terminated;
+    const cause = pod?.status?.message ?? ended?.reason ?? failure?.message;
+    const message = `the Job ${name} failed (${cause}). Its last report was: ${status.job.message} Keys that it has written remain. Check the values jobs.resources and jobs.workVolume, and run the command again.`;
+    return reportOf(status, message);
+  }
+
   await remove(context, JOB, name);
   const why =
     failedPods > 0

@@ -136,6 +136,10 @@ function buildTemporaryPod(
     spec: {
       ...template.spec,
       containers,
+      // etcdctl needs no work volume, and several of its Pods can run at once.
+      volumes: template.spec?.volumes?.map((each) =>
+        each.name === 'work' && task === 'etcdctl' ? { name: each.name, emptyDir: {} } : each,
+      ),
       activeDeadlineSeconds: POD_SECONDS_MAX,
       terminationGracePeriodSeconds: 1,
     },

@@ -96,6 +96,6 @@ function adviceOf(report: UsageReport, commands: UsageCommands | undefined): str
   return [
     `A defragmentation would free about ${bytesText(report.freedByDefragmentationBytes)}:`,
     `  ${defragment}`,
-    ...(report.historyBytes > 0 ? compaction : []),
+    ...(report.freedByCompactionBytes > 0 ? compaction : []),
   ].join('\n');
 }

@@ -22,7 +22,6 @@ const MAY_BE_SECRET: ReadonlySet<string> = new Set([
   'stringData',
   'value',
   'httpHeaders',
-  'prefix',
 ]);
 
 export function supportBundle(observation: Examination, programs: CommandPrefixes): object {
@@ -41,7 +40,7 @@ export function supportBundle(observation: Examination, programs: CommandPrefixe
     backups: backups.map((each) => ({ ...each, spec: withoutSecrets(each.spec) })),
     restores: restores.map(({ status: { backup: _, keys: _keys, ...status }, ...each }) => ({
       ...each,
-      spec: withoutSecrets(each.spec),
+      spec: withoutSecrets({ ...each.spec, keys: each.spec.keys && { ...each.spec.keys, prefix: REDACTED } }),
       status,
     })),
     operators,
