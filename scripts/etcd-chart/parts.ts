@@ -262,6 +262,8 @@ function chartRules(): object {
       rule('jobs', [], 'list', 'delete'),
       rule('statefulsets', [], 'create'),
       rule('statefulsets', [NAME], 'get', 'update', 'delete'),
+      // Some API servers require this permission to change the owner of a Pod.
+      rule('pods', pods, 'delete'),
     ],
     setup: [...common, rule('statefulsets', [NAME], 'get', 'update'), rule('pods', pods, 'delete')],
     backup: [...ending, rule('configmaps', [NAMES.formation], 'get')],

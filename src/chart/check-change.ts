@@ -16,7 +16,7 @@ import { type ChartSecurity, portsOf } from '../resources/chart-annotation.ts';
 import { tlsAnnotationOf } from '../resources/tls-mode.ts';
 import { type ChartConfig, hasTls, INHERITED_FIELDS, tlsModeOf } from './config.ts';
 import type { ReleaseFacts } from './observe-release.ts';
-import { joinedSizeOf, oldestVersionRun } from './recorded-state.ts';
+import { joinedSizeOf, oldestVersionRun, servedSecurityOf } from './recorded-state.ts';
 import { checkRestoreName } from './restore-requests.ts';
 
 export type ChangeObjection =
@@ -89,7 +89,8 @@ function checkValues({ version, options, connectionKeys, backup }: ChartConfig):
 }
 
 function currentSecurityOf({ security }: ChartConfig, release: ReleaseFacts): ChartSecurity {
-  return isUnformed(release) ? security : ((release.recorded ?? release.annotation)?.security ?? security);
+  const known = (release.recorded ?? release.annotation)?.security ?? security;
+  return isUnformed(release) ? security : servedSecurityOf(release, known);
 }
 
 function changesTls(config: ChartConfig, release: ReleaseFacts): boolean {
@@ -139,7 +140,9 @@ function checkSecurityOrder(config: ChartConfig, release: ReleaseFacts): ChangeO
   }
 
   const mode = tlsAnnotationOf(tlsModeOf(security));
-  const isMixed = pods.some(({ ordinal, tls }) => ordinal < joined && tlsAnnotationOf(tls) !== mode);
+  // The setup Job replaces a Pod that cannot start while no member serves.
+  const counted = pods.filter(({ problem }) => problem === undefined || pods.some(({ ready }) => ready));
+  const isMixed = counted.some(({ ordinal, tls }) => ordinal < joined && tlsAnnotationOf(tls) !== mode);
   const message = `Members cannot join while authentication or TLS changes. First upgrade with these values and replicaCount=${joined}, and then scale up in another upgrade.`;
   const isUnderWay = annotation?.security === security || (statefulSet?.replicas ?? 0) >= size;
   return size > joined && isMixed ? { kind: isUnderWay ? 'wait' : 'refuse', message } : undefined;

@@ -129,7 +129,7 @@ function checkOldQuota(
   }
   return old <= fitting
     ? `The switch would lower the quota of the database. To keep it, set extraArgs.quota-backend-bytes=${old}.`
-    : `The switch would lower the quota of the database from ${old} to ${quota} bytes, because a volume of ${volumeSize} must also hold the WAL and a second copy of the database. Grow the volumes first, or accept that with extraArgs.quota-backend-bytes=${fitting}.`;
+    : `The switch would lower the quota of the database from ${old} to ${quota} bytes, because a volume of ${volumeSize} must also hold the WAL and a second copy of the database. Accept that with extraArgs.quota-backend-bytes=${fitting}. Or first expand each PVC, delete the StatefulSet with --cascade=orphan, and upgrade the old chart with the new persistence.size.`;
 }
 
 /** NetworkPolicies add up, so the policy of the release can open what other policies have closed, or close what was open. */

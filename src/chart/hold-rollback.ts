@@ -4,8 +4,9 @@
  * from the Pods. The Pods that its size would remove belong to the formation ConfigMap until the size is put back.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { KubeMetadata, LiveObject, Pod } from '../adapters/kube/kubernetes-models.ts';
+import type { KubeMetadata, LiveObject, Pod, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { HOLD_ANNOTATION, type RollbackHold, readRollbackHold } from '../resources/chart-annotation.ts';
 import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
@@ -36,10 +37,12 @@ export async function holdRollback(
   const isChanged = liveSet.spec?.updateStrategy?.rollingUpdate?.partition !== partition;
   if (isChanged || !before?.setupJobs.includes(setupJob) || before.size !== size) {
     const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition } };
+    const template = before?.isInEffect ? before.template : unrecordedTemplateOf(liveSet, pods);
     const hold: RollbackHold = {
       format: 1,
       setupJobs: before?.isInEffect ? [annotation.setupJob, setupJob] : [setupJob],
       served: before?.isInEffect ? before.served : annotation,
+      ...(template && { template: { ...template } }),
       size,
       generation: generation + Number(isChanged),
       message,
@@ -61,6 +64,29 @@ export async function holdRollback(
     [{ apiVersion: 'v1', kind: CONFIG_MAP.kind, name: record, uid, controller: true }],
     signal,
   );
+  return true;
+}
+
+/** A partition selects the last template with which all Pods were ready at once. The data may have outgrown that one. */
+function unrecordedTemplateOf({ spec, status }: LiveObject<StatefulSet>, pods: ObservedRelease['pods']) {
+  const hasServed =
+    pods.every(({ revision }) => revision === status?.updateRevision) && pods.some(({ ready }) => ready);
+  return hasServed && status?.currentRevision !== status?.updateRevision ? spec?.template : undefined;
+}
+
+/** Puts the template of the Pods back after the rollback, if the partition cannot keep it. */
+export async function returnTemplate(
+  context: ChartContext,
+  { liveSet }: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { template } = readRollbackHold(liveSet) ?? {};
+  const { template: applied, updateStrategy } = liveSet?.spec ?? {};
+  const isReturned = isDeepStrictEqual(template, applied) && !updateStrategy?.rollingUpdate?.partition;
+  if (liveSet === undefined || template === undefined || isReturned) {
+    return false;
+  }
+  await changeSet(context, liveSet, { template, updateStrategy: { type: 'RollingUpdate' } }, signal);
   return true;
 }
 

@@ -19,7 +19,7 @@ import {
   chartSecuritySchema,
 } from '../resources/chart-annotation.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
-import { ChartError } from './config.ts';
+import { ChartError, hasTls } from './config.ts';
 
 const STATE_KEY = 'chart';
 
@@ -76,6 +76,18 @@ export function servedStateOf(observed: Served, security: ChartSecurity): Record
     security,
     ...(policy?.whenDeleted === 'Delete' ? { deletesClaims: true } : {}),
   };
+}
+
+/** Returns `otherwise`, unless the StatefulSet enables or disables TLS. That counts only once a member serves with it. */
+export function servedSecurityOf(
+  { annotation, recorded, pods }: Omit<Served, 'liveSet'>,
+  otherwise: ChartSecurity,
+): ChartSecurity {
+  if (annotation === undefined || recorded === undefined || hasTls(annotation) === hasTls(recorded)) {
+    return otherwise;
+  }
+  const hasServed = pods.some(({ ready, tls }) => ready && (tls.peer === 'tls') === hasTls(annotation));
+  return (hasServed ? annotation : recorded).security;
 }
 
 /** Returns the smallest size that gives every voter a Pod, or undefined if that is unknown. */

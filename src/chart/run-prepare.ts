@@ -42,7 +42,7 @@ import {
   repeatUntilDone,
 } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
-import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
+import { recordedStateEntry, servedSecurityOf, servedStateOf } from './recorded-state.ts';
 import { cancelUnstarted, withDeadline, withdrawRestores } from './restore-requests.ts';
 import { switchFromBitnami } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
@@ -200,8 +200,11 @@ async function recordServedState(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { recorded, data } = observed;
-  const state = recorded && servedStateOf(observed, recorded.security);
-  if (state === undefined || (state.size === recorded?.size && state.version === recorded.version)) {
+  const state = recorded && servedStateOf(observed, servedSecurityOf(observed, recorded.security));
+  if (
+    state === undefined ||
+    (['size', 'version', 'security'] as const).every((key) => state[key] === recorded?.[key])
+  ) {
     return true;
   }
   await writeRecordData(context, observed, { ...data, ...recordedStateEntry(state) }, signal);

@@ -35,7 +35,7 @@ import type { Logger } from '../runtime/logger.ts';
 import { changeSet, SWITCHING } from './change-stateful-set.ts';
 import { checkCompatibility } from './check-change.ts';
 import { ChartError, chartNamesOf, INHERITED_FIELDS } from './config.ts';
-import { endHold, returnPods } from './hold-rollback.ts';
+import { endHold, returnPods, returnTemplate } from './hold-rollback.ts';
 import {
   type ChartContext,
   type JobStep,
@@ -47,7 +47,7 @@ import {
 } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { planFirstRecord } from './plan-first-record.ts';
-import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
+import { recordedStateEntry, servedSecurityOf, servedStateOf } from './recorded-state.ts';
 import { RestoreDataServer, RestoreDriver, type RestoreEffects } from './restore-driver.ts';
 import { withDeadline } from './restore-requests.ts';
 import { takeChartBackup } from './take-backup.ts';
@@ -158,7 +158,7 @@ async function keepHeld(
   why: string,
   signal: AbortSignal,
 ): Promise<JobStepResult> {
-  if (await returnPods(deps, observed, true, signal)) {
+  if ((await returnTemplate(deps, observed, signal)) || (await returnPods(deps, observed, true, signal))) {
     return { kind: 'again' };
   }
   if (observed.restores.active !== undefined) {
@@ -251,7 +251,9 @@ async function updateRecord(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { config } = deps;
-  const state = isCompatible ? servedStateOf(observed, config.security) : undefined;
+  const state = isCompatible
+    ? servedStateOf(observed, servedSecurityOf(observed, config.security))
+    : undefined;
   const data = {
     ...(withDeadline(config.restore, observed) ?? observed.data),
     [JOB_KEY]: config.setupJob,

@@ -74,6 +74,8 @@ const holdSchema = v.object({
   setupJobs: v.array(text),
   /** The revision that the Pods belong to. */
   served: chartAnnotationSchema,
+  /** Their template, if the partition would select an earlier one. The API server has validated it. */
+  template: v.exactOptional(v.looseObject({})),
   /** The size that the members need. */
   size: v.number(),
   /** The generation of the StatefulSet before Helm has applied the rollback. */

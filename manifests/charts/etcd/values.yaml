@@ -313,7 +313,8 @@ defrag:
 
 # The Pods of the Jobs.
 jobs:
-  # Replaces the default resources of all containers.
+  # Replaces the default resources of the main container. The small containers of a restore take the requests
+  # and limits that they lack from here.
   resources: {}
   # The source of the volume in which a restore prepares the data, such as `ephemeral` or
   # `persistentVolumeClaim`. It needs twice the size of the database. The default is an `emptyDir`.

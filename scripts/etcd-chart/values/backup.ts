@@ -173,7 +173,11 @@ export const BACKUP_VALUES: Rows = {
   jobs: section(
     'The Pods of the Jobs.',
     {
-      resources: value({}, 'Replaces the default resources of all containers.', RESOURCES),
+      resources: value(
+        {},
+        'Replaces the default resources of the main container. The small containers of a restore take the requests and limits that they lack from here.',
+        RESOURCES,
+      ),
       workVolume: value(
         {},
         'The source of the volume in which a restore prepares the data, such as `ephemeral` or `persistentVolumeClaim`. It needs twice the size of the database. The default is an `emptyDir`.',

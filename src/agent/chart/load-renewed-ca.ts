@@ -15,6 +15,7 @@ import {
   podNameOf,
 } from '../../model/member-names-and-urls.ts';
 import type { PeerLinks } from '../../model/peer-links.ts';
+import { readRollbackHold } from '../../resources/chart-annotation.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedPod } from '../../resources/read/observed-cluster.ts';
@@ -49,8 +50,10 @@ export async function loadRenewedCa(
     return undefined;
   }
   const { api, names, podUid, stopEtcd } = deps;
-  const { statefulSet, pods } = await observe(deps, signal);
-  const replacementProblem = stopEtcd ? undefined : whyReplacementMayNotStart({ statefulSet, pods }, false);
+  const { statefulSet, pods, isHeld } = await observe(deps, signal);
+  // While a rollback is held, a new Pod gets a template that has served.
+  const replacementProblem =
+    stopEtcd || isHeld ? undefined : whyReplacementMayNotStart({ statefulSet, pods }, false);
   const stop = async (): Promise<void> => {
     const own = { namespace: names.namespace, name };
     await (stopEtcd?.() ??
@@ -111,7 +114,7 @@ async function observe({ api, names }: CaLoaderDeps, signal: AbortSignal) {
   const pods: ObservedPod[] = found
     .flatMap((pod) => readPod(pod, parts) ?? [])
     .map((pod) => ({ ...pod, agent: { kind: 'never' } }));
-  return { statefulSet, pods };
+  return { statefulSet, pods, isHeld: readRollbackHold(set)?.isInEffect === true };
 }
 
 /**

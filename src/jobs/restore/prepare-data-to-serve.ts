@@ -1,7 +1,7 @@
 /** Builds the data directory that the restore Job serves, from a backup or from a surviving member. */
 
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
+import { rename, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -98,13 +98,10 @@ async function build(
   if (pick.kind === 'survivor') {
     const { url, maxLearners } = pick;
     const copyData = async (folder: string): Promise<void> => {
-      // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
-      await downloadDataDirectory(
-        { url },
-        folder,
-        { identity, checkFreeSpace: async () => undefined },
-        signal,
-      );
+      const why = await downloadDataDirectory({ url }, folder, { identity, checkFreeSpace }, signal);
+      if (why !== undefined) {
+        throw new Error(why);
+      }
     };
     const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...data.version, maxLearners }) };
     return { ...withoutBackup, revision: await buildFromSurvivor(deps, copyData, data, workFolder, signal) };
@@ -124,6 +121,15 @@ async function build(
   const hasher = hasherOf(etcdutl, data.version);
   const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder, selectWith };
   return await buildFromRestorePoint(deps, pick, data, workFolder, signal);
+}
+
+/** The work volume of the etcd chart can be the disk of the node, which must not be filled. */
+async function checkFreeSpace(bytes: number): Promise<string | undefined> {
+  const { bavail, bsize } = await statfs(WORK_PATH);
+  const [needed, free] = [bytes, bavail * bsize].map((each) => Math.ceil(each / 2 ** 20));
+  return bytes > bavail * bsize
+    ? `the data of the surviving member has ${needed} MiB, but the work volume has only ${free} MiB free; in the etcd chart, set jobs.workVolume`
+    : undefined;
 }
 
 /** Serves a prepared copy to the first member. `url` has the address of this Pod. */

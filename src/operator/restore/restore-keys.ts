@@ -41,9 +41,7 @@ export async function reconcileKeysRestore(
   const { namespace, uid, spec, status } = restore;
   const observed = deps.observe(`${namespace}/${spec.clusterName}`);
   if (status.job?.reason === KEYS_FINISHED) {
-    await (spec.dryRun || observed === undefined
-      ? undefined
-      : recordCompletion(deps, restore, observed, signal));
+    await recordCompletion(deps, restore, signal);
     return { phase: 'Completed', reason: spec.dryRun ? 'DryRun' : 'Completed', message: status.job.message };
   }
 
@@ -102,10 +100,13 @@ function findEarlierRun(
 async function recordCompletion(
   deps: RestoreDeps,
   restore: CachedRestore,
-  { namespace, name }: ClusterObservation,
   signal: AbortSignal,
 ): Promise<void> {
-  const place = { namespace, name: objectNamesOf(name).formation };
+  const { namespace, spec } = restore;
+  if (spec.dryRun) {
+    return;
+  }
+  const place = { namespace, name: objectNamesOf(spec.clusterName).formation };
   const live = valueOrRetry('the formation ConfigMap', await deps.reader.read(CONFIG_MAP, place, signal));
   const stored = readStoredState(live?.data ?? {});
   if (live === undefined || 'invalid' in stored || findEarlierRun(stored.restores, restore) !== undefined) {

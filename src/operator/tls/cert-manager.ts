@@ -215,6 +215,9 @@ function issuedNameOf({ cluster }: ObjectNames, side: ProvidedSide): string {
   return `${cluster}-${side}-issued`;
 }
 
+/** A renewed CA reaches a Secret only with a new certificate. By default, cert-manager renews a CA 30 days before it expires. */
+const RENEWAL_MS_MAX = 15 * 24 * 3_600_000;
+
 /** Builds a Certificate with the same names and lifetime as a certificate that the operator would issue. */
 export function certificateObject(
   metadata: AppliedMetadata,
@@ -235,7 +238,7 @@ export function certificateObject(
       ipAddresses,
       usages: ['digital signature', 'server auth', 'client auth'],
       duration: secondsText(lifeMs),
-      renewBefore: secondsText(lifeMs - lifeMs / LIFE_PER_PERIOD),
+      renewBefore: secondsText(lifeMs - Math.min(lifeMs / LIFE_PER_PERIOD, RENEWAL_MS_MAX)),
       privateKey: { algorithm: 'ECDSA', size: 256, encoding: 'PKCS8', rotationPolicy: 'Always' },
       issuerRef: {
         name: issuer.name,

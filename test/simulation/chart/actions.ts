@@ -134,13 +134,19 @@ function loseVolume(release: Release, { ordinal }: Pick<Pod, 'ordinal'>): void {
 async function loseNode(release: Release): Promise<void> {
   const { world } = release;
   release.mayLoseQuorum ||= !(await settle(release));
+  if (strandMember(release)) {
+    await sleep(release, world.random.between(1_000, 60_000));
+  }
+}
+
+function strandMember({ world, downSinceMs }: Release): boolean {
   const pod = world.kube.pods.find(({ ordinal, stage }) => ordinal === 1 && stage === 'running');
   if (pod !== undefined) {
     world.kube.stranded.add(pod);
-    release.downSinceMs.set(pod, world.nowMs);
+    downSinceMs.set(pod, world.nowMs);
     crashNode(world, pod, 0);
-    await sleep(release, world.random.between(1_000, 60_000));
   }
+  return pod !== undefined;
 }
 
 /** Deletes all Pods. No Job runs afterward. */
@@ -231,6 +237,28 @@ export const ACTIONS = {
     changeAndRevert(release, checker, { size: 5, cpu: release.world.random.pick([1, 9]) }),
   revertAuth: (release, checker) =>
     changeAndRevert(release, checker, { auth: release.values.auth === 'none' ? 'generated' : 'none' }),
+  revertTls: (release, checker) => changeAndRevert(release, checker, { hasOwnTls: true, size: 1 }),
+  /** Loses a node just before the end of an upgrade, so that Kubernetes never sees all Pods ready on the new version. */
+  upgradeAndLoseNode: async (release) => {
+    const { store, world } = release;
+    const { version } = versionAfter(release, 1);
+    const upgrade = change(release, { version }, 150);
+    const versionOfLast = () =>
+      store.get('Pod', `${CLUSTER}-0`)?.metadata.labels['app.kubernetes.io/version'];
+    await waitFor(release, 200, () => versionOfLast() === version);
+    release.mayLoseQuorum = true;
+    strandMember(release);
+    store.edit('Pod', `${CLUSTER}-1`, ({ status }) =>
+      Object.assign(status?.conditions?.[0] ?? {}, { status: 'False' }),
+    );
+    await upgrade;
+    await sleep(release, world.random.between(60_000, 90_000));
+  },
+  expectServing: async (release) => {
+    if (!(await waitFor(release, 150, () => release.store.all('Pod').every(isReady)))) {
+      fail(release, 'releaseConverges', 'a Pod does not return');
+    }
+  },
   reinstall: (release) => uninstall(release).then(() => change(release, {})),
   reinstallWithoutPvcs: (release) => reinstallWithout(release, ['PersistentVolumeClaim']),
   kubectlScale: (release) => {

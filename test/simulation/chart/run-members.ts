@@ -46,6 +46,10 @@ export function runMembers(release: Release, checker: ReleaseChecker): void {
   const tick = (): void => {
     const set = store.get('StatefulSet', CLUSTER);
     current = current?.metadata.uid !== set?.metadata.uid || isRolledOut(release) ? set : current;
+    if (set?.status !== undefined && set.status.currentRevision !== current.status?.updateRevision) {
+      const currentRevision = current.status?.updateRevision;
+      store.edit('StatefulSet', CLUSTER, ({ status }) => Object.assign(status, { currentRevision }));
+    }
     rollOut(release);
     for (const pod of world.kube.pods) {
       const { agent, ordinal } = pod;

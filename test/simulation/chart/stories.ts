@@ -46,6 +46,13 @@ export const STORIES = {
   skippedMinor: story(['blockMembers', 'upgrade', 'wait', 'upgrade'], OLD, SYNC),
   downgrade: story(['upgrade', 'settle', 'downgrade']),
   heldVersion: story(['upgrade', 'settle', 'rollBackOnce', 'wait', 'replaceAllPods', 'settle'], {}, HELM),
+  heldUnfinishedUpgrade: story(
+    ['settle', 'upgradeAndLoseNode', 'rollBackOnce', 'unblock', 'wait', 'replaceAllPods', 'expectServing'],
+    { ...THREE, ...OLD },
+    HELM,
+  ),
+  revertedTls: story(['revertTls'], THREE, HELM),
+  revertedTlsOfOne: story(['revertTls'], {}, SYNC),
   heldSize: story(['scaleUp', 'settle', 'loseNode', 'rollBackOnce', 'wait'], {}, HELM),
   lostNode: story(['loseNode', 'scaleToOne', 'wait'], THREE),
   passwordInOutage: story(

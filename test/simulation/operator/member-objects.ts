@@ -129,7 +129,11 @@ function syncStatefulSet({ world, store }: Stage): void {
   } else if (!isSetDeleting && set.status?.observedGeneration !== set.metadata.generation) {
     store.edit('StatefulSet', CLUSTER, (draft) => {
       draft.metadata.finalizers = [IN_USE];
-      draft.status = { observedGeneration: set.metadata.generation, updateRevision: revisionOf(set) };
+      draft.status = {
+        ...draft.status,
+        observedGeneration: set.metadata.generation,
+        updateRevision: revisionOf(set),
+      };
     });
   }
 }

@@ -1916,6 +1916,22 @@ rules:
         - "get"
         - "update"
         - "delete"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "delete"
   setup:
     - apiGroups:
         - "batch"
@@ -2094,7 +2110,7 @@ certificates:
       - "server auth"
       - "client auth"
     duration: "7776000s"
-    renewBefore: "2592000s"
+    renewBefore: "6480000s"
     privateKey:
       algorithm: "ECDSA"
       size: 256
@@ -2123,7 +2139,7 @@ certificates:
       - "server auth"
       - "client auth"
     duration: "7776000s"
-    renewBefore: "2592000s"
+    renewBefore: "6480000s"
     privateKey:
       algorithm: "ECDSA"
       size: 256
@@ -2152,7 +2168,7 @@ certificates:
       - "server auth"
       - "client auth"
     duration: "7776000s"
-    renewBefore: "2592000s"
+    renewBefore: "6480000s"
     privateKey:
       algorithm: "ECDSA"
       size: 256
@@ -2171,7 +2187,7 @@ certificates:
       - "digital signature"
       - "client auth"
     duration: "7776000s"
-    renewBefore: "2592000s"
+    renewBefore: "6480000s"
     privateKey:
       algorithm: "ECDSA"
       size: 256

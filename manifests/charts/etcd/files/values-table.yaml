@@ -1021,7 +1021,7 @@ rows:
     rows:
       resources:
         kind: "honored"
-        description: "Replaces the default resources of all containers."
+        description: "Replaces the default resources of the main container. The small containers of a restore take the requests and limits that they lack from here."
         type: "object"
         default: {}
         keys:

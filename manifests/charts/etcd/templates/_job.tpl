@@ -8,7 +8,8 @@
 {{- $job := get $parts.jobs ($restores | ternary "restore" (hasKey $parts.jobs .task | ternary .task "plain")) -}}
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
-{{- range concat ($spec.initContainers | default list) $spec.containers }}{{ if $values.jobs.resources }}{{ $_ := set . "resources" $values.jobs.resources }}{{ end }}{{ end -}}
+{{- range concat ($spec.initContainers | default list) (rest $spec.containers) }}{{ $_ := merge .resources (deepCopy ($values.jobs.resources | default dict)) }}{{ end -}}
+{{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
 {{- $deadNode := $spec.tolerations -}}
 {{- include "quorate.applyCommonValues" (dict "root" $root "spec" $spec) -}}
 {{- $own := get (dict "prepare" $values.preUpgradeJob "backup" $values.disasterRecovery.cronjob "defrag" $values.defrag.cronjob) .task | default (dict "podLabels" dict "podAnnotations" dict) -}}
