@@ -15,23 +15,10 @@ export const CHANGES_SINCE_FIRST_CHART: AcceptedChanges = [
       'EtcdCluster/v1alpha1.spec has the rule "onSuperseded Stop would lose all data, b" (552e8b)',
       'EtcdCluster/v1alpha1.spec has the rule "security.auth.jwt sets the etcd option a" (287a94)',
       'EtcdRestore/v1alpha1.spec has the rule "a dry run of restoreType New reads a bac" (693fe1)',
-      'EtcdRestore/v1alpha1.spec has the rule "clusterOverrides, restoreSecrets and tak" (c40da2)',
       'EtcdRestore/v1alpha1.spec has the rule "clusterTemplate and clusterOverrides mus" (8b861d)',
-      'EtcdRestore/v1alpha1.spec has the rule "a dry run creates no cluster that could " (f5c2a6)',
       'EtcdRestore/v1alpha1.spec has the rule "schedule and maxDataAge apply only to a " (0b660a)',
       'EtcdRestore/v1alpha1.spec.clusterTemplate has the rule "onSuperseded Stop would lose all data, b" (552e8b)',
       'EtcdRestore/v1alpha1.spec.clusterTemplate has the rule "security.auth.jwt sets the etcd option a" (287a94)',
-    ],
-  },
-  {
-    reason: 'The rule was rewritten for the cost estimate of Kubernetes 1.25, and accepts the same values.',
-    changes: [
-      'EtcdBackup/v1alpha1.spec.schedule has the rule "CRON_TZ in schedule must be an IANA time" (737f3d)',
-      'EtcdBackup/v1alpha1.spec.drill.schedule has the rule "CRON_TZ in drill.schedule must be an IAN" (737f3d)',
-      'EtcdCluster/v1alpha1.spec has the rule "version (default: the newest 3.6) must m" (91151b)',
-      'EtcdCluster/v1alpha1.spec.maintenance.defrag.schedule has the rule "CRON_TZ in maintenance.defrag.schedule m" (737f3d)',
-      'EtcdRestore/v1alpha1.spec.clusterTemplate has the rule "version (default: the newest 3.6) must m" (91151b)',
-      'EtcdRestore/v1alpha1.spec.clusterTemplate.maintenance.defrag.schedule has the rule "CRON_TZ in maintenance.defrag.schedule m" (737f3d)',
     ],
   },
   {
@@ -122,9 +109,5 @@ export const CHANGES_SINCE_FIRST_CHART: AcceptedChanges = [
     reason:
       'Bitnami withdrew its images, so the agent image now changes the owner instead. Other images are still used.',
     changes: ['chart etcd: values.volumePermissions.image has another default (74234e)'],
-  },
-  {
-    reason: 'With the default memory limit, Node chooses the size that the flag set.',
-    changes: ['chart etcd-operator: values.nodeFlags has another default (4f53cd)'],
   },
 ];
