@@ -39,11 +39,13 @@ export class PluginCommands {
       return (await this.#run(['replace', 'demo', member, '--yes'], /Waiting for the old Pod|^demo-\d: /m))
         .isCut;
     }
+    if (this.#undoing !== undefined) {
+      return false;
+    }
+
     const prefix = `undo-${this.#count++}/`;
-    const clusterId = this.#undoing
-      ? undefined
-      : await this.#deps.clients.putKeys(prefix, KEYS).catch(() => undefined);
-    this.#undoing ??= clusterId === undefined ? undefined : this.#undo(prefix, clusterId, backUp);
+    const clusterId = await this.#deps.clients.putKeys(prefix, KEYS).catch(() => undefined);
+    this.#undoing = clusterId === undefined ? undefined : this.#undo(prefix, clusterId, backUp);
     return clusterId !== undefined;
   }
 
