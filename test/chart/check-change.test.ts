@@ -40,6 +40,7 @@ const USED_BY_FORMAT_1 = {
 };
 const RAN_3_5 = { recorded: { ...CHART_CONFIG, size: 1, version: '3.5.35' } };
 const WITH_PASSWORD = { recorded: { ...CHART_CONFIG, security: 'password' } } as const;
+const RAN_TLS = { recorded: { ...CHART_CONFIG, ...TLS }, annotation: { ...LIVE, ...TLS } };
 
 const PORTS = { client: 2379, peer: 2380, metrics: 2381, service: 2379 };
 const EPHEMERAL = { isEphemeral: true };
@@ -123,16 +124,11 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
   ['enabling TLS', TLS, release(THREE), /^refuse.*replicaCount=1/],
   ['enabling TLS with one member', { ...TLS, size: 1 }, release(ONE, 1)],
   ['enabling TLS and scaling down', { ...TLS, ...RESTART, size: 1 }, release(THREE), /^scale 2/],
-  [
-    'disabling TLS',
-    { size: 1 },
-    release(ONE, 1, { recorded: { ...CHART_CONFIG, ...TLS } }),
-    /^refuse.*tls.enabled=true/,
-  ],
+  ['disabling TLS', { size: 1 }, release(ONE, 1, RAN_TLS), /^refuse.*tls.enabled=true/],
   [
     'another source of certificates',
     { security: 'tls-secret', size: 1 },
-    release(ONE, 1, { recorded: { ...CHART_CONFIG, ...TLS } }),
+    release(ONE, 1, RAN_TLS),
     /^refuse.*cannot change the security/,
   ],
   ['the inherited PVC template', INHERITED, release(THREE, 3, { annotation: { ...LIVE, ...INHERITED } })],
