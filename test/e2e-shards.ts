@@ -50,15 +50,9 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     'backups, restores, backup histories, recoveries, and the loss of a site',
     e2e(
       AUTH,
-      ...['interrupted-restores', 'histories', 'repeated-restores', 'predecessor', 'backups', 'recovering'],
-      ...['copied-namespace', 'stored-spec'],
-      ...[
-        'waiting/broken-backups',
-        'waiting/backup-pods',
-        'waiting/lost-namespace',
-        'waiting/scheduled-backups',
-      ],
-      'exclusive/site-loss',
+      ...['waiting/broken-backups', 'interrupted-restores', 'histories', 'waiting/backup-pods', 'backups'],
+      ...['waiting/scheduled-backups', 'waiting/lost-namespace', 'repeated-restores', 'predecessor'],
+      ...['recovering', 'copied-namespace', 'stored-spec', 'exclusive/site-loss'],
     ),
     e2e(PLAIN, 'exclusive/restore-kills'),
   ),

@@ -37,10 +37,7 @@ export type E2eSettings = {
   readonly auditLog: string | undefined;
   /** Leaves the CustomResourceDefinitions unchanged, for a shared cluster that uses another version of them. */
   readonly keepDefinitions: boolean;
-  /**
-   * How many test files run in parallel, each with one cluster at a time. The same number of mostly idle files run in
-   * addition.
-   */
+  /** How many test files run in parallel. */
   readonly filesAtOnce: number;
   /** The security mode of clusters, unless a test sets its own. */
   readonly security: SecurityMode;

@@ -11,7 +11,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { filesOfSuite } from '../test-suites.ts';
 import { prepareTools } from '../tools/test-tools.ts';
@@ -152,44 +152,36 @@ function runInfoOf(
 type Environment = { readonly QUORATE_E2E_RUN: string; readonly QUORATE_E2E_FAILURES: string };
 
 /**
- * Runs the test files. Tests that mostly wait, for clients or for the clock, run in parallel with the regular tests.
- * Tests that stop the operator or take nodes down run alone, one at a time.
+ * Runs the test files in their order, several at a time. Tests that stop the operator or take nodes down run alone,
+ * after the others.
  */
 async function runFiles(settings: E2eSettings, environment: Environment): Promise<number> {
-  const filesIn = (directory: string): readonly string[] =>
-    files.filter((file) => dirname(file) === join('test', 'e2e', directory));
-  const codes = [
-    ...(await Promise.all([
-      runTests(filesIn('.'), settings.filesAtOnce, environment),
-      runTests(filesIn('waiting'), settings.filesAtOnce, environment),
-    ])),
-    await runTests(filesIn('exclusive'), 1, environment),
-    await runTests(filesIn('applications'), 1, environment),
-    await runTests(filesIn('on-call'), 1, environment),
-  ];
+  const runsAlone = (file: string): boolean => /^test\/e2e\/(exclusive|applications|on-call)\//.test(file);
+  const codes: number[] = [];
+  const runQueue = async (queue: string[]): Promise<void> => {
+    for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
+      codes.push(await runFile(file, environment));
+    }
+  };
+
+  const shared = files.filter((file) => !runsAlone(file));
+  await Promise.all(Array.from({ length: settings.filesAtOnce }, () => runQueue(shared)));
+  await runQueue(files.filter(runsAlone));
   return codes.find((code) => code !== 0) ?? 0;
 }
 
-async function runTests(
-  files: readonly string[],
-  filesAtOnce: number,
-  environment: Environment,
-): Promise<number> {
+async function runFile(file: string, environment: Environment): Promise<number> {
   if (interrupt.signal.aborted) {
     return 1;
-  }
-  if (files.length === 0) {
-    return 0;
   }
   const flags = [
     '--test',
     `--test-reporter=${join(root, 'scripts', 'e2e', 'e2e-reporter.ts')}`,
     '--test-reporter-destination=stdout',
     `--test-timeout=${FILE_MS_MAX}`,
-    `--test-concurrency=${filesAtOnce}`,
     ...(values.only === undefined ? [] : [`--test-name-pattern=/${values.only}/`]),
   ];
-  const child = spawn(process.execPath, [...flags, ...files], {
+  const child = spawn(process.execPath, [...flags, file], {
     cwd: root,
     stdio: 'inherit',
     env: { ...process.env, ...tools, ...environment },
