@@ -236,6 +236,9 @@ export function aHistory(stage: Stage, waitedMs = 0, fields: Partial<DecisionHis
 
 export const AT_GATE: LocalEtcd = { kind: 'at-gate', sinceMs: NOW_MS, failedStarts: 0 };
 
+/** The agent has given up waiting for its first read of the record. */
+export const LONG_AT_GATE: LocalEtcd = { kind: 'at-gate', sinceMs: NOW_MS - 10_000, failedStarts: 0 };
+
 export const STARTING: LocalEtcd = { kind: 'starting', sinceMs: NOW_MS, alive: false, hasLeader: false };
 
 export function running(status: Partial<EtcdStatus> = {}): LocalEtcd {

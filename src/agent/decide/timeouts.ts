@@ -8,6 +8,8 @@ export const TIMEOUTS_MS = {
   silentSourceMember: 3_000,
   /** The first login to a voter without an agent takes seconds. Starting removed data costs a container restart. */
   unconfirmedRemoval: 10_000,
+  /** A network plugin or a service mesh connects a new Pod within this time. Starting replaced data costs the Pod. */
+  firstRecord: 10_000,
   /** If ordinal 0 does not run, a higher ordinal claims the seed after this time multiplied by its ordinal. */
   seedPerOrdinal: 10_000,
   /**

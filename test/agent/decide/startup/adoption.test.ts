@@ -20,6 +20,7 @@ import {
   emptyVolume,
   FOREIGN_CLUSTER,
   formed,
+  LONG_AT_GATE,
   memberId,
   recorded,
   running,
@@ -121,7 +122,10 @@ const ADOPTION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'starts adopted data without the API once its marker was rewritten (F84)',
-    view: adopted(dataVolume({ generation: 2 }), { record: unknown('the API server timed out') }),
+    view: adopted(dataVolume({ generation: 2 }), {
+      etcd: LONG_AT_GATE,
+      record: unknown('the API server timed out'),
+    }),
     expected: 'resume OwnData',
   },
   {

@@ -11,6 +11,7 @@ import {
   dataVolume,
   FOREIGN_CLUSTER,
   formed,
+  LONG_AT_GATE,
   memberId,
   recorded,
   UID,
@@ -91,7 +92,7 @@ describe('a restart', () => {
 
   it('takes the learner limit from the record, then from the marker, then from the default for adopted clusters', () => {
     const limitOf = (fields: Parameters<typeof aRestart>[0]): unknown => {
-      const decision = decide(aRestart({ voters: silent, ...fields }));
+      const decision = decide(aRestart({ etcd: LONG_AT_GATE, voters: silent, ...fields }));
       return decision.kind === 'resume' && decision.maxLearners;
     };
     assert.equal(limitOf({ record: recorded(formed({ maxLearners: 3 })) }), 3);

@@ -11,6 +11,7 @@ import {
   emptyVolume,
   formed,
   forming,
+  LONG_AT_GATE,
   memberId,
   NOW_MS,
   recorded,
@@ -88,8 +89,19 @@ export const GATE_CASES: readonly DecisionCase[] = [
     expected: 'wait QuorumLost',
   },
   {
+    behaviour: 'waits briefly for the network of a new Pod, because a restore may have replaced its data',
+    view: aRestart({ intent: UNAVAILABLE, record: UNAVAILABLE, voters: { kind: 'silent', why: 'timeout' } }),
+    expected: 'wait IntentUnknown',
+  },
+  {
+    behaviour: 'starts its own data at once without the API if a quorum lists it',
+    view: aRestart({ intent: UNAVAILABLE, record: UNAVAILABLE }),
+    expected: 'resume OwnData',
+  },
+  {
     behaviour: 'starts its own data without API, record or peers',
     view: aRestart({
+      etcd: LONG_AT_GATE,
       intent: UNAVAILABLE,
       record: UNAVAILABLE,
       voters: { kind: 'silent', why: 'connection refused' },

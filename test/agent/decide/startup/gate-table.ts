@@ -1,5 +1,5 @@
 import { keysOf } from '../../../support/keys-of.ts';
-import { aMemberView } from '../../../support/member-view-fixture.ts';
+import { aMemberView, LONG_AT_GATE } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase, ExpectedDecision } from '../decision-case.ts';
 import { RECORDS, VOLUMES, VOTERS } from './gate-states.ts';
 
@@ -206,7 +206,12 @@ export function gateCases(): readonly DecisionCase[] {
         const cell = TABLE[volume][record];
         return {
           behaviour: `volume ${volume}, record ${record}, voters ${voters}`,
-          view: aMemberView({ volume: VOLUMES[volume], record: RECORDS[record], voters: VOTERS[voters] }),
+          view: aMemberView({
+            etcd: LONG_AT_GATE,
+            volume: VOLUMES[volume],
+            record: RECORDS[record],
+            voters: VOTERS[voters],
+          }),
           expected: typeof cell === 'string' ? cell : cell[voters],
         };
       }),
