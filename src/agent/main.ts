@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { NamedPipeGate } from '../adapters/etcd/named-pipe-startup-gate.ts';
 import { describeIgnoredSettings } from '../adapters/etcd/settings-ignored-by-old-etcd.ts';
 import { GateUnusableError } from '../adapters/etcd/startup-gate-interface.ts';
-import { clientUrlOf, SCHEMES } from '../model/member-names-and-urls.ts';
+import { clientUrlOf, memberNameOf, SCHEMES } from '../model/member-names-and-urls.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
@@ -52,7 +52,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     onWritten: (durationMs) => metrics.recordRequest('write', durationMs),
   });
   const diagnosis = new PeerDiagnosis({ ...ports, self: config, clock });
-  const heldData = new RecoveryDataEndpoints();
+  const heldData = new RecoveryDataEndpoints(memberNameOf(config.names, config.ordinal));
   const updateBitnamiFiles = createBitnamiFilesUpdater(config.volume, logger);
   const loop = createLoop(
     config,

@@ -27,6 +27,8 @@ type DataSource = {
   readonly url: string;
   /** The SHA-256 digest of the expected file list. If undefined, any list is accepted. */
   readonly listSha256?: string;
+  /** The member whose agent is expected at that URL. */
+  readonly member?: string;
 };
 
 export type DownloadOptions = {
@@ -83,13 +85,13 @@ export async function downloadDataDirectory(
 }
 
 async function sendRequest(
-  { url }: DataSource,
+  { url, member }: DataSource,
   path: string,
   { identity, idleMsMax = IDLE_MS_MAX }: DownloadOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const tls = identity === undefined ? {} : tlsOf(identity);
-  const target = `${url}/${path}`;
+  const target = `${url}/${path}${member === undefined ? '' : `?member=${member}`}`;
   const open = url.startsWith('https:') ? openSecure : openPlain;
   const request = open(target, { signal, agent: false, timeout: idleMsMax, ...tls });
   let response: IncomingMessage | undefined;

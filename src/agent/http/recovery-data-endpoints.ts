@@ -3,8 +3,13 @@ import { createDataEndpoints, type DataEndpoints } from '../../adapters/transfer
 
 /** Serves the member's data to a recovery Job while etcd is prevented from writing to that data. */
 export class RecoveryDataEndpoints {
+  readonly #member: string;
   #directory: string | undefined;
   #endpoints: Promise<DataEndpoints> | undefined;
+
+  constructor(member: string) {
+    this.#member = member;
+  }
 
   /** Sets the data directory to serve. Undefined stops serving. */
   offer(directory: string | undefined): void {
@@ -14,11 +19,14 @@ export class RecoveryDataEndpoints {
     }
   }
 
-  /** Handles a request. `path` is `/list`, or `/files/` followed by a path from that list. */
-  async answer(path: string, response: ServerResponse): Promise<void> {
-    if (this.#directory === undefined) {
+  /**
+   * Handles a request. `path` is `/list`, or `/files/` followed by a path from that list. The caller names the
+   * `member` that it wants, because the address that it has dialed may now belong to another one.
+   */
+  async answer(path: string, member: string | null, response: ServerResponse): Promise<void> {
+    if (this.#directory === undefined || (member ?? this.#member) !== this.#member) {
       response.writeHead(409, { 'content-type': 'text/plain; charset=utf-8' });
-      response.end('this member serves its data only during a recovery\n');
+      response.end(`${this.#member} serves only its own data, and only during a recovery\n`);
       return;
     }
     this.#endpoints ??= createDataEndpoints(this.#directory);

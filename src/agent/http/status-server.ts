@@ -181,7 +181,11 @@ async function handleRequest(
 
   const url = URL.parse(request.url ?? '/', 'http://agent');
   if (url?.pathname.startsWith(DATA_PATH) === true && routes.has('/status') && deps.heldData !== undefined) {
-    await deps.heldData.answer(url.pathname.slice(DATA_PATH.length - 1), response);
+    await deps.heldData.answer(
+      url.pathname.slice(DATA_PATH.length - 1),
+      url.searchParams.get('member'),
+      response,
+    );
     return;
   }
   const reply =

@@ -96,9 +96,9 @@ async function build(
   const { pick, snapshot, pinned, targetFolder, selectWith } = config;
 
   if (pick.kind === 'survivor') {
-    const { url, maxLearners } = pick;
+    const { url, member, maxLearners } = pick;
     const copyData = async (folder: string): Promise<void> => {
-      const why = await downloadDataDirectory({ url }, folder, { identity, checkFreeSpace }, signal);
+      const why = await downloadDataDirectory({ url, member }, folder, { identity, checkFreeSpace }, signal);
       if (why !== undefined) {
         throw new Error(why);
       }
