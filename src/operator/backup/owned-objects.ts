@@ -12,7 +12,7 @@ import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts
 import { isNameTaken } from '../objects/applied-objects.ts';
 import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
-import { isUnstartedAndOutdated, sentenceOf } from './diagnose-stuck-backup-pods.ts';
+import { isUnstartedAndOutdated, jobProblem, sentenceOf } from './diagnose-stuck-backup-pods.ts';
 
 /** Applies every object that is missing or has changed. Returns the first failure. */
 export async function applyBackupObjects(
@@ -53,21 +53,27 @@ export async function applyBackupObjects(
   return problem;
 }
 
-/** Deletes the Jobs that wait with earlier Pod settings than those of `objects`, so that they are created again. */
+/**
+ * Deletes the Jobs that wait with earlier Pod settings than those of `objects`, so that they are created again. A
+ * CronJob never repeats a run, so its Job is deleted only if it is stuck, and would block the next runs.
+ */
 export async function removeOutdatedJobs(
   deps: BackupDeps,
   { uid }: CachedBackup,
   objects: readonly AppliedObject[],
   { jobs, pods }: Workloads,
+  nowMs: number,
   signal: AbortSignal,
 ): Promise<void> {
+  const context = { pods, warningOf: (of: string) => deps.warnings.of(of), nowMs };
   for (const job of jobs) {
     const own = objects.find(
       ({ kind, metadata }) => kind === JOB.kind && metadata.name === job.name && job.ownerUid === uid,
     );
     const schedule = objects.find(({ kind, metadata }) => job.owner === `${kind}/${metadata.name}`);
     const template = (schedule as CronJob | undefined)?.spec?.jobTemplate;
-    if (isUnstartedAndOutdated(job, pods, own ?? template)) {
+    const isStuck = jobProblem('Job', job, undefined, context)?.reason === 'PodWaits';
+    if (isUnstartedAndOutdated(job, pods, own ?? (isStuck ? template : undefined))) {
       await deleteOrRetry(deps, JOB, job, signal, { propagation: 'Background' });
     }
   }

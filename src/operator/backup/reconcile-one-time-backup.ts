@@ -35,7 +35,14 @@ export async function reconcileOneTimeBackup(
   const cluster = deps.clusterOf(`${namespace}/${spec.clusterName}`);
   let plan = planBackup({ ...backup, nowMs, job, problem, cluster });
   if (problem !== undefined && cluster !== undefined && plan.kind !== 'finished') {
-    await removeOutdatedJobs(deps, backup, await objectsOf(deps, backup, cluster, signal), workloads, signal);
+    await removeOutdatedJobs(
+      deps,
+      backup,
+      await objectsOf(deps, backup, cluster, signal),
+      workloads,
+      nowMsOf(deps),
+      signal,
+    );
   }
   if (plan.kind === 'start') {
     const objects = await objectsOf(deps, backup, plan.cluster, signal);

@@ -149,7 +149,9 @@ async function applyAndCheckHealth(
   const check = await currentCheck(deps, desiredCheck, backup, workloads, signal);
   const desired = desiredCheck === undefined ? objects : [...objects, desiredCheck];
   const rejection = await applyBackupObjects(deps, backup, desired, workloads, signal);
-  await removeOutdatedJobs(deps, backup, desired, workloads, signal);
+  if (rejection === undefined) {
+    await removeOutdatedJobs(deps, backup, desired, workloads, nowMsOf(deps), signal);
+  }
 
   if (isPaused(resolved)) {
     return rejection;

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it, test } from 'node:test';
 import type { BackupDeps, Workloads } from '../../../src/operator/backup/controller-dependencies.ts';
-import { applyBackupObjects, removeOwnedObject } from '../../../src/operator/backup/owned-objects.ts';
+import {
+  applyBackupObjects,
+  removeOutdatedJobs,
+  removeOwnedObject,
+} from '../../../src/operator/backup/owned-objects.ts';
+import { readJob } from '../../../src/operator/backup/parse-jobs-and-deployments.ts';
+import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
 import { backupRbacObjects } from '../../../src/resources/backup/backup-rbac.ts';
 import { DEPLOYMENT } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
@@ -69,4 +75,42 @@ describe('a schedule that no longer needs an object', () => {
     assert.deepEqual(await removedOf('uid-b'), [['nightly-archive', 'uid-d']]);
     assert.deepEqual(await removedOf('uid-other'), []);
   });
+});
+
+it('deletes an outdated Job of a CronJob only if it is stuck, because the run is not repeated', async () => {
+  const resolved = aResolvedBackup();
+  const { jobTemplate } = backupCronJob(resolved, '@daily').spec;
+  const ownerReferences = [
+    { apiVersion: 'batch/v1', kind: 'CronJob', name: 'nightly', uid: 'uid-c', controller: true },
+  ];
+  const metadata = {
+    ...jobTemplate.metadata,
+    name: 'nightly-1',
+    uid: 'uid-j',
+    resourceVersion: '1',
+    ownerReferences,
+  };
+  const workloads = { jobs: [readJob({ ...jobTemplate, metadata })], pods: [] };
+  const jobPodTemplate = { metadata: { labels: { team: 'a' } } };
+  const edited = backupCronJob({ ...resolved, cluster: { ...resolved.cluster, jobPodTemplate } }, '@daily');
+
+  const removedWith = async (warning?: object) => {
+    const removed: string[] = [];
+    const remove = async (_: unknown, { name }: { name: string }) => {
+      removed.push(name);
+      return { kind: 'done', value: 'accepted' };
+    };
+    const deps = { writer: { remove }, warnings: { of: () => warning } } as unknown as BackupDeps;
+    await removeOutdatedJobs(
+      deps,
+      resolved.backup as CachedBackup,
+      [edited],
+      workloads as unknown as Workloads,
+      0,
+      NEVER,
+    );
+    return removed;
+  };
+  assert.deepEqual(await removedWith(), []);
+  assert.deepEqual(await removedWith({ reason: 'FailedCreate', message: 'no PriorityClass' }), ['nightly-1']);
 });
