@@ -48,7 +48,7 @@ function isRestarting({ active, cluster }: Running): boolean {
   const isSilent = cluster.members.every(
     ({ spareBytes, runs }) => spareBytes === undefined && runs === 'nothing',
   );
-  return active.kind === 'Replace' && isSilent;
+  return active.kind === 'Replace' && !active.isDryRun && isSilent;
 }
 
 /** The seed is the survivor of a recovery, and otherwise the first member that runs. */

@@ -116,6 +116,11 @@ describe('a Replace', () => {
     assert.equal(new RestoreRun(aRequest('back'), unreported).serve(), 'Preparing AgentsNotReady');
   });
 
+  it('ends a dry run although the cluster is hibernated', () => {
+    const run = new RestoreRun(aRequest('back', { isDryRun: true }), { size: 0, members: [] });
+    assert.equal(run.serve(), 'DryRun DryRun');
+  });
+
   it('changes nothing in a dry run', () => {
     const run = new RestoreRun(aRequest('back', { isDryRun: true }));
     assert.equal(run.serve(), 'DryRun DryRun');
