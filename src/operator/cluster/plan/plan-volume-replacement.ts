@@ -96,7 +96,9 @@ export function planVolumeReplacement(observed: ObservedCluster): VolumeReplacem
   );
   if (hasOutdatedTemplate(observed)) {
     // A member without a usable volume has nothing to lose, and may hold the quota that the check would need.
-    const isRepair = unclaimed.length > 0 || due.some((each) => each.isDisposable);
+    const isUnusable = ({ pod, claim, isDisposable }: OutdatedVolume): boolean =>
+      isDisposable && (claim.problem !== undefined || isStuck(observed, pod) || !hasQuorum(observed));
+    const isRepair = unclaimed.length > 0 || due.some(isUnusable);
     if (isRepair || isNewVolumeChecked(observed)) {
       return {
         kind: 'template',

@@ -62,6 +62,14 @@ describe('the replacement of volumes', () => {
     assert.equal(stepOf(anObservedCluster().withSpec({ storage: { size: '768Mi' } })), 'none');
   });
 
+  it('checks the new settings first, unless a PVC that is not bound yet is stuck', () => {
+    const facts = { check: null, template: { requestedBytes: 2 ** 30 } };
+    const unbound = { hasVolume: false, isNew: true };
+    const problem = { reason: 'ProvisioningFailed', message: 'no capacity' };
+    assert.equal(stepOf(shrinking(), { 2: unbound }, facts), 'check');
+    assert.equal(stepOf(shrinking(), { 2: { ...unbound, problem } }, facts), 'template');
+  });
+
   it('takes the followers first and the leader last', () => {
     const steps = [{}, { 2: done }, { 1: done, 2: done }, { 0: done, 1: done, 2: done }].map((changes) =>
       stepOf(shrinking(), changes),
