@@ -183,9 +183,9 @@ const DENIED = /forbidden|\b403\b/i;
 async function assertOperator({ testbed }: TestCluster, { operatorErrors }: Expected): Promise<void> {
   assert.equal(await testbed.operator.findCrash(), undefined, 'the operator crashed');
   const own = testbed.spaces.map(({ namespace }) => `":"${namespace}/`);
-  // A shared operator also logs about the clusters and backups of other tests.
+  // A shared operator also logs about the clusters, backups and Pods of other tests.
   const isOurs = (line: string): boolean =>
-    line !== '' && (!/"(cluster|backup)":"/.test(line) || own.some((each) => line.includes(each)));
+    line !== '' && (!/"(cluster|backup|pod)":"/.test(line) || own.some((each) => line.includes(each)));
   const lines = (await testbed.operator.log()).split('\n').filter(isOurs);
   const errorLines = lines.filter((line) => isError(line) && operatorErrors?.test(line) !== true);
   assert.deepEqual(errorLines, [], 'the operator logged errors');
