@@ -202,7 +202,9 @@ it('gives a parent chart Bitnami’s defaults and named templates, without repla
   ];
   write('templates/map.yaml', `kind: ConfigMap\ndata: [${reads.map((read) => `{{ ${read} }}`).join(', ')}]`);
   const read = () =>
-    render({ etcd: { podLabels: null, metrics: null } }, folder.path).all('ConfigMap')[0].data;
+    render({ etcd: { podLabels: null, metrics: null } }, folder.path)
+      .all('ConfigMap')
+      .find(({ metadata }) => metadata === undefined).data;
   assert.deepEqual(read(), ['shop-etcd', 'shop-etcd', 2379, false]);
 
   write('charts/other/Chart.yaml', chart('other'));

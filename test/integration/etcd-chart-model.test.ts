@@ -49,7 +49,9 @@ function renderWithHelm({ size, version, cpu, auth, hasOwnTls, restore }: Values
     );
 }
 
-/** Returns what the Jobs and agents read from an object, without the etcd flags. */
+const NOT_SIMULATED = { flags: {}, options: {}, immutableFields: {}, networkPolicy: {} };
+
+/** Returns what the Jobs and agents read from an object, as far as the simulator has it. */
 function factsOf({ kind, metadata, spec, data }: Json): Json {
   const common = { kind, name: metadata.name };
   if (kind === 'Secret') {
@@ -63,7 +65,7 @@ function factsOf({ kind, metadata, spec, data }: Json): Json {
       spec.environment?.QUORATE_ROOT_PASSWORD !== undefined ||
       env.some(({ name }: Json) => name === 'QUORATE_ROOT_PASSWORD');
     const cluster = metadata.labels['etcd.etcd.io/cluster'];
-    return { ...common, ...config, job: metadata.name, cluster, hasPassword, flags: {}, options: {} };
+    return { ...common, ...config, job: metadata.name, cluster, hasPassword, ...NOT_SIMULATED };
   }
   const { replicas, tls, templateVersion } =
     readStatefulSet({ metadata: { ...metadata, uid: '' }, spec }) ?? {};

@@ -29,8 +29,11 @@ it('has the names of the Bitnami chart, compacts, and renders no state', () => {
   );
   assert.equal(options.autoCompactionRetention, '1h');
   assert.deepEqual(
-    objects.filter(({ kind }) => /^(Secret|ConfigMap|Cluster|Custom)/.test(kind)),
-    [],
+    objects
+      .filter(({ kind }) => /^(Secret|ConfigMap|Cluster|Custom)/.test(kind))
+      .map(({ metadata }) => metadata.name),
+    ['shop-etcd-plugin'],
+    'only the Job specs for the kubectl plugin',
   );
   assert.deepEqual(
     render({ replicaCount: 5 }).set.spec.template,
