@@ -22,7 +22,7 @@ const SKIPPED = /^kubectl (exec|logs|top)\b|podmonitors|certificates/;
 /** These commands run as a server-side dry run, so that they change nothing. */
 const MUTATING = /^kubectl (patch|delete|create)\b/;
 /** These plugin commands need a running etcd, so the test checks only that they exist. */
-const NEEDS_ETCD = /^kubectl etcd (shell|defrag)\b/;
+const NEEDS_ETCD = /^kubectl etcd (shell|defrag|usage|replace)\b/;
 
 const testbed = setUpOperatorTestbed();
 
