@@ -144,7 +144,7 @@ e2eTest(
       tls: { enabled: true, existingSecret: 'provided' },
       auth: { rbac: { rootPassword: 'first' } },
     });
-    await release.assertRefused({ tls: {} }, /cannot change the security/);
+    await release.assertRefused({ tls: {} }, /these values would disable it/);
     await release.apply({ auth: { rbac: { rootPassword: 'pa$$ "$(HOME)" {x}' } } });
     assert.equal(await release.secret(`${NAME}-connection`, 'password'), 'pa$$ "$(HOME)" {x}');
     const writer = await writerOf(testbed);

@@ -37,6 +37,6 @@ e2eTest(
 
     await release.apply({ restore: { name: 'recover', survivor: 'Newest' } });
     assert.equal(await read(), 'survives');
-    await release.assertRefused({ tls: { enabled: true } }, /cannot change the security/);
+    await release.assertRefused({ tls: { enabled: true } }, /only while the cluster has one member/);
   },
 );

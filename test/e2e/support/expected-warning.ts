@@ -51,6 +51,8 @@ const KUBERNETES_RACES: readonly WarningPattern[] = [
   { about: 'Pod', reason: 'FailedMount', message: /error processing PVC .*: PVC is not bound/ },
   // A Pod and its PVC were deleted together. The new Pod is created after the old PVC is gone.
   { about: 'StatefulSet', reason: 'FailedCreate', message: /^create Pod .* is being deleted$/ },
+  // The StatefulSet controller has not seen the new PVC in its cache yet.
+  { about: 'StatefulSet', reason: 'FailedCreate', message: /failed to create PVC .* already exists$/ },
 ];
 
 export type SortedWarnings = {
