@@ -22,6 +22,21 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
 }
 
 /**
+ * The network of a new Pod may work only after some seconds. If a restore has replaced or fenced the data, a start
+ * without the record gets the Pod deleted, and the next Pod would do the same.
+ */
+export function waitForFirstRecord({ record, voters, etcd, nowMs }: MemberView): Decision | undefined {
+  const isEarly = etcd.kind === 'at-gate' && nowMs - etcd.sinceMs < TIMEOUTS_MS.firstRecord;
+  return isEarly && !record.known && voters.kind !== 'linearizable'
+    ? wait(
+        'gated',
+        'IntentUnknown',
+        `Neither the Kubernetes API nor a quorum responds yet (${record.why}). etcd starts without them after ${TIMEOUTS_MS.firstRecord / 1_000} s.`,
+      )
+    : undefined;
+}
+
+/**
  * Returns whether the end of the WAL must be read. Without a quorum, and before an adoption, it shows which member has
  * the newest data. Before a start, it shows whether the volume was rolled back, or is ahead of a migration's source.
  */

@@ -9,10 +9,9 @@ import { databaseAheadOf, decideRolledBack } from '../data/detect-rolled-back-vo
 import { commitLastRemoval, decideRemovedData } from '../data/removed-member-data.ts';
 import { decideOldLog, logCleanupOptions } from '../data/wal-with-v2-entries.ts';
 import { decideWalWithoutCommits } from '../data/wal-without-commits.ts';
-import { waitForRecovery } from '../restore/keep-etcd-stopped-for-recovery.ts';
+import { waitForFirstRecord, waitForRecovery } from '../restore/keep-etcd-stopped-for-recovery.ts';
 import { holdsRolledBackRestore, updateMarkerAfterRollback } from '../restore/restore-rollback.ts';
 import { commitRestoredData } from '../restore/switch-to-restored-data.ts';
-import { TIMEOUTS_MS } from '../timeouts.ts';
 import { defragAtStart, startsWithoutHashes } from './defrag-at-start.ts';
 import { decideFailedStarts, decideOldEtcd, waitIfFreshCopyFailed } from './handle-failed-etcd-starts.ts';
 import { markerOf, ownershipOf, recordOf, versionedRecordOf } from './volume-data-ownership.ts';
@@ -172,21 +171,6 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     waitForFirstRecord(view) ??
     resume(view, wal)
   );
-}
-
-/**
- * The network of a new Pod may work only after some seconds. If a restore has replaced or fenced the data, a start
- * without the record gets the Pod deleted, and the next Pod would do the same.
- */
-function waitForFirstRecord({ record, voters, etcd, nowMs }: MemberView): Decision | undefined {
-  const isEarly = etcd.kind === 'at-gate' && nowMs - etcd.sinceMs < TIMEOUTS_MS.firstRecord;
-  return isEarly && !record.known && voters.kind !== 'linearizable'
-    ? wait(
-        'gated',
-        'IntentUnknown',
-        `Neither the Kubernetes API nor a quorum responds yet (${record.why}). etcd starts without them after ${TIMEOUTS_MS.firstRecord / 1_000} s.`,
-      )
-    : undefined;
 }
 
 function installPendingSnapshot(view: MemberView): Decision | undefined {
