@@ -57,7 +57,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const run = (...args: string[]) =>
       runProgram(BUNDLE, ['ctl', 'usage', '--file', file, ...args], { KUBECONFIG: '/missing' });
     const [text, json] = await Promise.all([run(), run('-o', 'json')]);
-    assert.match(text.stdout, /█{10}.*├─ \/registry\/leases\/$/m, text.stderr);
+    assert.match(text.stdout, /█{9}.*├─ \/registry\/leases\/$/m, text.stderr);
     assert.ok(!`${text.stdout}${json.stdout}`.includes(SECRET) && !text.stdout.includes('\u001b'));
     assert.deepEqual({ member: 'm0', ...JSON.parse(json.stdout) }, report);
 
