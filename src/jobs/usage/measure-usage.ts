@@ -35,16 +35,7 @@ export async function measureUsage(
   signal: AbortSignal,
 ): Promise<UsageReport> {
   const { size } = await stat(file);
-  let readBytes = 0;
-  let shown = -1;
-  const afterPage = (bytes: number): void => {
-    readBytes += bytes;
-    const percent = Math.floor(((readBytes / size / 2) * 100) / PERCENT_STEP) * PERCENT_STEP;
-    if (percent !== shown) {
-      shown = percent;
-      onProgress(`Reading the keys: ${percent}%`);
-    }
-  };
+  const afterPage = percentReporter('Reading the keys', 2 * size, onProgress);
 
   const tally = new Tally(options);
   const keyPageBytes = await walkStoredRevisions(file, (stored) => tally.count(stored), signal, afterPage);
@@ -69,6 +60,23 @@ export async function measureUsage(
     prefixes: [...children],
     largestKeys: largest.entries.map(({ key, score }) => ({ key: escapeKey(key), bytes: score })),
     mostRewrittenKeys: rewritten.entries.map(({ key, score }) => ({ key: escapeKey(key), revisions: score })),
+  };
+}
+
+/** Returns a function that adds up bytes, and reports each new step of their share of `totalBytes`. */
+export function percentReporter(
+  title: string,
+  totalBytes: number,
+  onProgress: (text: string) => void,
+): (bytes: number) => void {
+  let [sum, shown] = [0, -1];
+  return (bytes) => {
+    sum += bytes;
+    const percent = Math.floor((Math.min(1, sum / totalBytes) * 100) / PERCENT_STEP) * PERCENT_STEP;
+    if (percent !== shown) {
+      shown = percent;
+      onProgress(`${title}: ${percent}%`);
+    }
   };
 }
 

@@ -13,7 +13,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { findMember, NoMemberError } from '../backup/query-snapshot-candidates.ts';
 import { type ClusterAccess, connectToEtcdCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { JobEnvironment } from '../job-runtime/status-writer.ts';
-import { measureUsage } from './measure-usage.ts';
+import { measureUsage, percentReporter } from './measure-usage.ts';
 import { USAGE_CONFIG_VARIABLE, type UsageOptions, type UsageReport } from './usage-report.ts';
 
 const configSchema = v.object({
@@ -25,8 +25,6 @@ const configSchema = v.object({
 });
 
 export type UsageJobConfig = v.InferOutput<typeof configSchema>;
-
-const PERCENT_STEP = 10;
 
 export async function runUsage(
   environment: JobEnvironment,
@@ -60,16 +58,8 @@ export async function measureCluster(
     throw new NoMemberError(`failed to get a snapshot from ${member.name}: ${snapshot.why}`);
   }
 
-  let [received, shown] = [0, -1];
-  const bytes = observeStream(snapshot.value.bytes, ({ length }) => {
-    received += length;
-    const percent =
-      Math.floor((Math.min(1, received / status.dbSizeBytes) * 100) / PERCENT_STEP) * PERCENT_STEP;
-    if (percent !== shown) {
-      shown = percent;
-      onProgress(`Reading a snapshot of ${member.name}: ${percent}%`);
-    }
-  });
+  const onReceived = percentReporter(`Reading a snapshot of ${member.name}`, status.dbSizeBytes, onProgress);
+  const bytes = observeStream(snapshot.value.bytes, ({ length }) => onReceived(length));
   await writeFile(file, bytes, { signal, mode: 0o600 });
   return { member: member.name, ...(await measureUsage(file, options, onProgress, signal)) };
 }
