@@ -60,6 +60,18 @@ export function checkedApi(context: CommandContext) {
 
 export type CheckedApi = ReturnType<typeof checkedApi>;
 
+const CLEAN_UP_MS_MAX = 10_000;
+
+/** Deletes an object that the command created for itself, even if the user has interrupted the command. */
+export async function cleanUp(
+  { api, namespace }: CommandContext,
+  type: ResourceType,
+  { name, uid }: { readonly name: string; readonly uid?: string },
+): Promise<void> {
+  const signal = AbortSignal.timeout(CLEAN_UP_MS_MAX);
+  await api.remove(type, { namespace, name }, { uid, propagation: 'Background' }, signal);
+}
+
 /** The oldest Kubernetes minor version that supports quorate's CRDs. */
 const MINOR_MIN = 22;
 

@@ -20,7 +20,7 @@ import { pause } from '../../runtime/abort-signals.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { CommandContext } from '../checked-api.ts';
-import { checkedApi, tryReadLog } from '../checked-api.ts';
+import { checkedApi, cleanUp, tryReadLog } from '../checked-api.ts';
 import { runKubectl } from '../kubectl.ts';
 import { PluginError } from '../plugin-error.ts';
 
@@ -63,13 +63,7 @@ export async function probeSource(context: CommandContext, request: ProbeRequest
     const url = `http://${urlHostOf(address)}:${PORTS.peer}`;
     return { ...result, reachesPods: await checkReverse(context, request, name, url) };
   } finally {
-    // The Pod is also deleted after Ctrl-C.
-    await context.api.remove(
-      POD,
-      { namespace, name },
-      { uid: pod.metadata.uid },
-      AbortSignal.timeout(EXEC_MS),
-    );
+    await cleanUp(context, POD, pod.metadata);
   }
 }
 

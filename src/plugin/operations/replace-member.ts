@@ -11,7 +11,7 @@ import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../resources/object-names.ts';
 import { readRecord, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
 import { pause } from '../../runtime/abort-signals.ts';
-import { type CommandContext, checkedApi, explainFailure, tryList } from '../checked-api.ts';
+import { type CommandContext, checkedApi, cleanUp, explainFailure, tryList } from '../checked-api.ts';
 import type { InspectedPod } from '../inspect/observed-cluster-state.ts';
 import { readPods } from '../inspect/parse-cluster-and-pods.ts';
 import { askForLinks, askWhetherServing, readAgentStatus } from '../inspect/query-agents.ts';
@@ -86,7 +86,6 @@ export async function replaceMember(
 
 /** A command that was killed leaves its lock behind. The checks of a running command take less time than this. */
 const LOCK_MS_MAX = 5 * 60_000;
-const UNLOCK_MS_MAX = 10_000;
 
 /** Keeps two commands from each counting on the member of the other. Returns undefined if another command has the lock. */
 async function lock(context: CommandContext, cluster: string): Promise<AsyncDisposable | undefined> {
@@ -108,11 +107,7 @@ async function lock(context: CommandContext, cluster: string): Promise<AsyncDisp
   if (created.kind !== 'done') {
     throw await explainFailure(context, { verb: 'create', type: CONFIG_MAP }, created);
   }
-  const { uid } = created.value.metadata;
-  return {
-    [Symbol.asyncDispose]: async () =>
-      void (await api.remove(CONFIG_MAP, place, { uid }, AbortSignal.timeout(UNLOCK_MS_MAX))),
-  };
+  return { [Symbol.asyncDispose]: () => cleanUp(context, CONFIG_MAP, created.value.metadata) };
 }
 
 async function checkAndDelete(

@@ -24,7 +24,7 @@ import {
   type RestoreKeysRequest,
 } from '../../resources/restore/restore-keys-request.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { type CommandContext, checkedApi, requirePermission, tryList } from '../checked-api.ts';
+import { type CommandContext, checkedApi, cleanUp, requirePermission, tryList } from '../checked-api.ts';
 import { PluginError } from '../plugin-error.ts';
 import { readJobTemplate } from '../release/read-job-template.ts';
 import { followObject } from './follow-progress.ts';
@@ -46,7 +46,6 @@ export type KeysRestore = (
 
 /** An operator reports on a restore within seconds, and a Job starts within this time unless it is stuck. */
 const START_MS_MAX = 60_000;
-const CLEAN_UP_MS_MAX = 10_000;
 
 export async function keysRestoreOfCluster(
   context: CommandContext,
@@ -79,7 +78,7 @@ export async function keysRestoreOfCluster(
           : error;
       });
     await using _ = {
-      [Symbol.asyncDispose]: async () => (preview ? undefined : remove(context, ETCD_RESTORE, name)),
+      [Symbol.asyncDispose]: async () => (preview ? undefined : cleanUp(context, ETCD_RESTORE, { name })),
     };
     if (preview) {
       process.stderr.write(`Created EtcdRestore ${name}. It continues if you interrupt this command.\n`);
@@ -151,7 +150,9 @@ export async function keysRestoreOfRelease(
         template: { metadata, spec: { ...spec, containers } },
       },
     });
-    await using _ = { [Symbol.asyncDispose]: async () => (preview ? undefined : remove(context, JOB, name)) };
+    await using _ = {
+      [Symbol.asyncDispose]: async () => (preview ? undefined : cleanUp(context, JOB, { name })),
+    };
     if (preview) {
       process.stderr.write(`Created Job ${name}. It continues if you interrupt this command.\n`);
     }
@@ -198,7 +199,7 @@ async function followJob(
     return reportOf(status, message);
   }
 
-  await remove(context, JOB, name);
+  await cleanUp(context, JOB, { name });
   const why =
     failedPods > 0
       ? 'its Pod failed before it could report. Check that the image of the release is as new as its chart, and that Job Pods can reach the API server.'
@@ -211,18 +212,4 @@ function reportOf({ job, keys, selection, clusterID }: EtcdRestoreStatus, failur
     throw new PluginError('REQUEST_REFUSED', failure);
   }
   return { keys, selection, clusterID: clusterID || undefined, message: job.message };
-}
-
-/** The user may have interrupted the command. */
-async function remove(
-  { api, namespace }: CommandContext,
-  type: typeof JOB | typeof ETCD_RESTORE,
-  name: string,
-): Promise<void> {
-  await api.remove(
-    type,
-    { namespace, name },
-    { propagation: 'Background' },
-    AbortSignal.timeout(CLEAN_UP_MS_MAX),
-  );
 }

@@ -8,7 +8,7 @@ import { tlsVolumes } from '../../resources/backup/job-volumes.ts';
 import { RESTORE_RESOURCES } from '../../resources/container-resources.ts';
 import { jobPodLabelsOf } from '../../resources/labels.ts';
 import { WORK_PATH } from '../../resources/restore/restore-job-config.ts';
-import { type CommandContext, checkedApi } from '../checked-api.ts';
+import { type CommandContext, checkedApi, cleanUp } from '../checked-api.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
 import { kubectlMissingError, runKubectl } from '../kubectl.ts';
 import { PluginError } from '../plugin-error.ts';
@@ -21,7 +21,6 @@ type Tool = Required<Pick<Container, 'image' | 'command' | 'env'>> & { readonly 
 const SUFFIX_BYTES = 3;
 
 const START_SECONDS_MAX = 120;
-const CLEAN_UP_MS_MAX = 10_000;
 
 /** Ends a Pod that a killed plugin has left behind. */
 const POD_SECONDS_MAX = 24 * 3_600;
@@ -58,15 +57,7 @@ export async function openTemporaryPod(
   const pod = buildTemporaryPod(inspected, template, tool);
   const { name } = (await checkedApi(context).create(POD, pod)).metadata;
 
-  const remove = async (): Promise<void> => {
-    // The user may have interrupted the command.
-    await context.api.remove(
-      POD,
-      { namespace: context.namespace, name },
-      {},
-      AbortSignal.timeout(CLEAN_UP_MS_MAX),
-    );
-  };
+  const remove = (): Promise<void> => cleanUp(context, POD, { name });
   await waitUntilReady(context, name).catch((error: unknown) => remove().then(() => Promise.reject(error)));
   return { exec: ['exec', '-i', name, '-c', mainContainerOf(template), '--'], [Symbol.asyncDispose]: remove };
 }
