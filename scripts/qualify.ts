@@ -9,11 +9,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ALLOWED_SKIPS, GATE, groupsNamed, SHARDS } from '../test/test-groups.ts';
 import { checkUncommittedChanges } from './release/preconditions.ts';
 import { runCommand, runTool } from './run-command.ts';
 import {
-  beginQualification,
+  continueQualification,
   formatQualification,
   QUALIFICATION_FILE,
   type Qualification,
@@ -28,11 +27,22 @@ import { prepareProcess, runGroup, type StepResult } from './test-groups/run-gro
 import { needsCluster, type TestGroup } from './test-groups/test-group.ts';
 
 const root = join(import.meta.dirname, '..');
-const GROUPS = [...GATE, ...SHARDS];
 const text = { type: 'string', default: '' } as const;
 const { values } = parseArgs({ options: { only: text, affected: text, 'in-cluster': { type: 'boolean' } } });
+const commit = headOf();
+const stored = readQualification();
+const earlier = stored?.commit === commit || values.affected !== '' ? stored : undefined;
+
+// The groups read their seed when they are loaded.
+process.env['GROUP_SEED'] = String(earlier?.seed ?? '');
+const { SEED } = await import('../test/e2e-shards.ts');
+const { ALLOWED_SKIPS, GATE, groupsNamed, SHARDS } = await import('../test/test-groups.ts');
+const GROUPS = [...GATE, ...SHARDS];
 const selected = values.only === '' ? GROUPS : groupsIn(values.only);
-const run = prepareProcess();
+
+/** These could replace the program under test, or change the cluster or the number of runs. */
+const IGNORED_VARIABLES = /^(QUORATE_(?!E2E_(ARTEFACTS|BITNAMI)$)|KUBE_|SIM_|POWER_CUTS$)/;
+const run = prepareProcess(values['in-cluster'] ? undefined : IGNORED_VARIABLES);
 
 const problem = checkUncommittedChanges(root) ?? checkMachine();
 if (problem !== undefined) {
@@ -74,27 +84,37 @@ function checkMachine(): string | undefined {
   if (process.getuid?.() !== 0) {
     return 'The qualification starts Kubernetes clusters and mounts file systems. Run it as root on a virtual machine.';
   }
-  if (!has('strace')) {
-    runCommand(['sh', '-c', 'apt-get update -qq && apt-get install -y -qq --no-install-recommends strace']);
+  if (!has('strace') || !has('ip')) {
+    const install = 'apt-get install -y -qq --no-install-recommends strace iproute2';
+    runCommand(['sh', '-c', `apt-get update -qq && ${install}`]);
   }
-  const missing = ['go', 'micromamba', 'strace'].filter((program) => !has(program));
+  const missing = ['go', 'micromamba', 'strace', 'ip'].filter((program) => !has(program));
   return missing.length === 0 ? undefined : `The qualification needs ${missing.join(' and ')} on the PATH.`;
 }
 
+function headOf(): string {
+  return runTool('git', ['rev-parse', 'HEAD'], root).trim();
+}
+
+function rejectChangedCheckout(): void {
+  if (headOf() !== record.commit || checkUncommittedChanges(root) !== undefined) {
+    reject(
+      `The checkout has changed, so the last step does not count. Return to ${record.commit}, and resume.`,
+    );
+  }
+}
+
 function openRecord(): Qualification {
-  const commit = runTool('git', ['rev-parse', 'HEAD'], root).trim();
-  const earlier = readQualification();
-  if (earlier?.commit === commit) {
-    return earlier;
+  if (values['in-cluster']) {
+    return earlier ?? reject('The checkout has changed while the cluster was starting.');
   }
   if (values.affected === '') {
-    return beginQualification(commit);
+    return continueQualification(commit, earlier ?? { seed: SEED });
   }
-  const repeated = [...GATE, ...groupsIn(values.affected), ...groupsNamed('rbac')].map(({ name }) => name);
-  return beginQualification(
+  return continueQualification(
     commit,
     earlier ?? reject('There are no earlier results to keep. Omit AFFECTED.'),
-    repeated,
+    [...GATE, ...groupsIn(values.affected)].map(({ name }) => name),
   );
 }
 
@@ -103,6 +123,7 @@ async function qualify(group: TestGroup): Promise<void> {
   if (remaining.steps.length === 0 || run.signal.aborted) {
     return;
   }
+  rejectChangedCheckout();
   if (remaining.steps.some(needsCluster) && !values['in-cluster']) {
     await withNewCluster(group);
     record = readQualification() ?? record;
@@ -112,6 +133,7 @@ async function qualify(group: TestGroup): Promise<void> {
   process.stdout.write(`\n==== ${group.name}\n`);
   const allowedSkips = Object.keys(ALLOWED_SKIPS);
   const onResult = (result: StepResult): void => {
+    rejectChangedCheckout();
     record = withResult(record, group.name, result, allowedSkips);
     writeQualification(record);
   };

@@ -6,7 +6,7 @@ export const AUTH = { QUORATE_E2E_SECURITY: 'auth' };
 export const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
 
 /** Only the steps with this seed differ from run to run. Their output shows it. */
-export const SEED = 1 + (Date.now() % 1_000_000);
+export const SEED = Number(process.env['GROUP_SEED']) || 1 + (Date.now() % 1_000_000);
 
 export function shard(
   name: string,
@@ -108,7 +108,15 @@ export const E2E_SHARDS: readonly TestGroup[] = [
       ...['waiting/chart-renewed-ca', 'exclusive/chart-cert-manager'],
     ),
     // The two versions differ in how they apply, wait and roll back.
-    e2e(HELM_3, 'chart-lifecycle', 'chart-reverts', 'chart-requests', 'chart-switching'),
+    e2e(
+      HELM_3,
+      'chart-lifecycle',
+      'chart-reverts',
+      'chart-incidents',
+      'chart-requests',
+      'chart-switching',
+      'chart-bitnami-values',
+    ),
   ),
   shard(
     'e2e-platform',

@@ -20,6 +20,8 @@ type GroupRecord = { readonly minutes: number; readonly parts: Readonly<Record<s
 
 export type Qualification = {
   readonly commit: string;
+  /** The steps that draw new inputs keep this seed, so that a fix is tested with the inputs that failed. */
+  readonly seed: number;
   readonly groups: Readonly<Record<string, GroupRecord>>;
   /** Every failure since the qualification began, including those that a later commit has fixed. */
   readonly failures: readonly string[];
@@ -36,19 +38,25 @@ export function writeQualification(record: Qualification): void {
   renameSync(`${QUALIFICATION_FILE}.new`, QUALIFICATION_FILE);
 }
 
-/** Starts the record of `commit`. It keeps what has passed in `earlier`, except in the groups that are `repeated`. */
-export function beginQualification(
+/**
+ * Returns the record for `commit`. Of other commits, it keeps what has passed, except in the groups that are `repeated`.
+ * The group `rbac` only evaluates the logs of the others, so it is always repeated.
+ */
+export function continueQualification(
   commit: string,
-  earlier?: Qualification,
+  earlier: Pick<Qualification, 'seed'> & Partial<Qualification>,
   repeated: readonly string[] = [],
 ): Qualification {
-  const kept = Object.entries(earlier?.groups ?? {})
-    .filter(([name]) => !repeated.includes(name))
-    .map(([name, { minutes, parts }]) => {
-      const passed = Object.entries(parts).filter(([, { failure }]) => failure === undefined);
-      return [name, { minutes, parts: Object.fromEntries(passed) }];
-    });
-  return { commit, groups: Object.fromEntries(kept), failures: earlier?.failures ?? [], isPassed: false };
+  const { seed, groups = {}, failures = [] } = earlier;
+  const kept = Object.entries(groups).flatMap(([name, { minutes, parts }]) => {
+    const valid = Object.entries(parts).filter(
+      ([, part]) => part.commit === commit || (part.failure === undefined && !repeated.includes(name)),
+    );
+    return valid.length === 0 || name === 'rbac'
+      ? []
+      : [[name, { minutes, parts: Object.fromEntries(valid) }]];
+  });
+  return { commit, seed, groups: Object.fromEntries(kept), failures, isPassed: false };
 }
 
 /** Returns the files of a step, or one empty name if only the whole step has a result. */
@@ -56,10 +64,8 @@ function partsOf(step: Step): readonly string[] {
   return 'command' in step || step.suite === 'unit' || step.titles !== undefined ? [''] : filesOfStep(step);
 }
 
-/** A new seed does not make another test. */
 function keyOf(step: Step, file: string): string {
-  const label = labelOf(step).replaceAll(/(?<=_SEED)=\d+/g, '');
-  return file === '' ? label : `${label}: ${file}`;
+  return file === '' ? labelOf(step) : `${labelOf(step)}: ${file}`;
 }
 
 /** Returns the steps and files that have no result yet. A failure is a result, so no test is retried on one commit. */
@@ -111,7 +117,11 @@ export function withResult(
       ...(skipped.length > 0 && { skipped }),
       ...(failure && { failure }),
     };
-    return isInterrupted && !files.some((each) => each.file === file) ? [] : [[keyOf(step, file), part]];
+    const hasResult =
+      !isInterrupted ||
+      files.some((each) => each.file === file) ||
+      own.some(({ verdict }) => verdict === 'failed');
+    return hasResult ? [[keyOf(step, file), part]] : [];
   });
 
   const before = groups[group] ?? { minutes: 0, parts: {} };

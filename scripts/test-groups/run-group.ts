@@ -1,6 +1,6 @@
 /** Runs the steps of a test group one after another, within the group's time limit. */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type FileRecord, RECORDS_FILE, readRecords, type TestRecord } from '../test-records.ts';
@@ -87,8 +87,13 @@ async function runStep(step: Step, index: number, run: GroupRun): Promise<StepRe
     QUORATE_E2E_AUDIT_COPY: join(run.directory, AUDIT_COPY),
   };
   const startedMs = performance.now();
+  // Tests that fail because they are being stopped have no result.
+  let beforeStop: ReturnType<typeof readRecords> | undefined;
+  using _ = addAbortListener(run.signal, () => {
+    beforeStop = readRecords(recordsFile);
+  });
   const code = await runCommand(commandOf(step), environment, run.signal);
-  const { records, files } = readRecords(recordsFile);
+  const { records, files } = beforeStop ?? readRecords(recordsFile);
   const unmatched = ('titles' in step ? (step.titles ?? []) : []).filter(
     (title) => !records.some(({ name }) => name.includes(title)),
   );
@@ -152,9 +157,9 @@ async function runCommand(
 }
 
 /** Returns the environment for test groups, and a signal that aborts when the user interrupts this process. */
-export function prepareProcess(): Pick<GroupRun, 'environment' | 'signal' | 'onStep'> {
+export function prepareProcess(alsoIgnored?: RegExp): Pick<GroupRun, 'environment' | 'signal' | 'onStep'> {
   const environment = { ...process.env };
-  for (const name of selectingVariablesIn(environment)) {
+  for (const name of selectingVariablesIn(environment, alsoIgnored)) {
     process.stderr.write(
       `Ignoring ${name}: test groups are fixed. Use it with a suite, such as make test-unit.\n`,
     );

@@ -72,6 +72,6 @@ export function missingRequirement(step: Step, environment: NodeJS.ProcessEnv): 
 const SELECTING_VARIABLES =
   /^(QUORATE_(TEST_(ETCD|SEED)|E2E_SECURITY|\w+_SEED|KILLS|RECOVERIES|SOAK)|SIM_(SEED|STEPS|MIGRATION_FACTOR)|HISTORY_(SEED|RUNS)|CAMPAIGN_(SEEDS?|STEPS))$/;
 
-export function selectingVariablesIn(environment: NodeJS.ProcessEnv): readonly string[] {
-  return Object.keys(environment).filter((name) => SELECTING_VARIABLES.test(name));
+export function selectingVariablesIn(environment: NodeJS.ProcessEnv, others?: RegExp): readonly string[] {
+  return Object.keys(environment).filter((name) => SELECTING_VARIABLES.test(name) || others?.test(name));
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  beginQualification,
+  continueQualification,
   remainingOf,
   verdictOf,
   withResult,
@@ -16,14 +16,26 @@ const BOTH = [A, B].map((file) => ({ file, isPassed: true }));
 
 function after(result: Partial<StepResult>, allowedSkips: readonly string[] = []) {
   const whole = { step: STEP, seconds: 60, records: [], problems: [], files: BOTH, ...result };
-  return withResult(beginQualification('first'), GROUP.name, whole, allowedSkips);
+  return withResult(continueQualification('first', { seed: 1 }), GROUP.name, whole, allowedSkips);
 }
 
-test('an interrupted run resumes with the files that have not ended, also with another seed', () => {
+test('an interrupted run resumes with the files that have not ended', () => {
   const record = after({ files: BOTH.slice(0, 1), problems: ['interrupted'], isInterrupted: true });
-  const step = { ...STEP, env: { CAMPAIGN_SEED: '2' } };
   assert.equal(verdictOf(GROUP, record), 'NOT RUN');
-  assert.deepEqual(remainingOf({ ...GROUP, steps: [step] }, record).steps, [{ ...step, files: ['b'] }]);
+  assert.deepEqual(remainingOf(GROUP, record).steps, [{ ...STEP, files: ['b'] }]);
+});
+
+test('an interruption does not erase a failure', () => {
+  const records = [{ file: A, name: 'x', verdict: 'failed', seconds: 0, failure: 'wrong' }] as const;
+  const record = after({ records, files: [], problems: ['interrupted'], isInterrupted: true });
+  assert.equal(verdictOf(GROUP, continueQualification('first', record)), 'FAILED');
+});
+
+test('a group that is named as affected later loses only its results of other commits', () => {
+  const later = continueQualification('second', after({}));
+  assert.equal(verdictOf(GROUP, later), 'passed');
+  assert.equal(verdictOf(GROUP, continueQualification('second', later, ['shard'])), 'NOT RUN');
+  assert.equal(verdictOf(GROUP, continueQualification('first', after({}), ['shard'])), 'passed');
 });
 
 test('a failed file is repeated only on a later commit, and its failure stays in the report', () => {
@@ -36,10 +48,10 @@ test('a failed file is repeated only on a later commit, and its failure stays in
   });
   assert.deepEqual([verdictOf(GROUP, record), remainingOf(GROUP, record).steps], ['FAILED', []]);
 
-  const later = beginQualification('second', record);
+  const later = continueQualification('second', record);
   assert.deepEqual(remainingOf(GROUP, later).steps, [{ ...STEP, files: ['b'] }]);
   assert.match(later.failures.join(), /^first shard: .*b.test.ts: exited$/);
-  assert.deepEqual(remainingOf(GROUP, beginQualification('second', record, ['shard'])).steps, [STEP]);
+  assert.deepEqual(remainingOf(GROUP, continueQualification('second', record, ['shard'])).steps, [STEP]);
 });
 
 test('a skipped test fails unless its file is listed', () => {
