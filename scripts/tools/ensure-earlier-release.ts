@@ -13,6 +13,8 @@ export const FORMAT_1_COMMIT = '604ccd6';
 export const RESTORE_FORMAT_1_COMMIT = 'c71bb81';
 /** This commit defines the first release of the etcd chart, and format 1 of its entry in the formation ConfigMap. */
 export const CHART_FORMAT_1_COMMIT = 'd8f18d8e';
+/** The operator, the CRDs and the Jobs of this commit cannot restore single keys. */
+export const WITHOUT_KEYS_COMMIT = '1c216ef3';
 export const LAST_RELEASE_COMMIT = '1c216ef3';
 
 const root = join(import.meta.dirname, '..', '..');

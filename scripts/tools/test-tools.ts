@@ -12,6 +12,7 @@ import {
   LAST_RELEASE_COMMIT,
   RESTORE_FORMAT_1_COMMIT,
   releaseToolName,
+  WITHOUT_KEYS_COMMIT,
   whyNotBuilt,
 } from './ensure-earlier-release.ts';
 import { ensureGoModuleTool, ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
@@ -96,10 +97,8 @@ const TOOLS: readonly TestTool[] = [
   earlierRelease(FORMAT_1_COMMIT, 'test/e2e/exclusive/earlier-release.test.ts'),
   earlierRelease(RESTORE_FORMAT_1_COMMIT, 'test/e2e/exclusive/format-1-restores.test.ts'),
   earlierRelease(CHART_FORMAT_1_COMMIT, 'test/e2e/**/{chart-incidents,migration-upgrades}.test.ts'),
-  earlierRelease(
-    LAST_RELEASE_COMMIT,
-    'test/e2e/**/{chart-switch-keeps,incident-commands,last-release}.test.ts',
-  ),
+  earlierRelease(WITHOUT_KEYS_COMMIT, 'test/e2e/exclusive/incident-commands.test.ts'),
+  earlierRelease(LAST_RELEASE_COMMIT, 'test/e2e/**/{chart-switch-keeps,last-release}.test.ts'),
 ];
 
 /**

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LAST_RELEASE_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
+import { WITHOUT_KEYS_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
 import type { AnyModel } from '../../support/any-object.ts';
 import { startRealApiServer } from '../../support/real-api-server.ts';
 import { createRealApiClient } from '../../support/real-api-server-client.ts';
@@ -236,15 +236,13 @@ e2eTest(
   },
 );
 
-const WITHOUT_KEYS = LAST_RELEASE_COMMIT;
-
 e2eTest(
   'earlier CRDs and an earlier operator refuse a restore of keys, and change nothing',
-  { minutes: 15, lenient: EARLIER_RELEASE, skip: whyNotBuilt(WITHOUT_KEYS) },
+  { minutes: 15, lenient: EARLIER_RELEASE, skip: whyNotBuilt(WITHOUT_KEYS_COMMIT) },
   async (testbed) => {
     const current = currentRelease(testbed);
     try {
-      await installRelease(testbed, await earlierRelease(testbed, WITHOUT_KEYS));
+      await installRelease(testbed, await earlierRelease(testbed, WITHOUT_KEYS_COMMIT));
       const cluster = await applyCluster(testbed, { spec: { size: 1 } });
       await cluster.untilSettled({ size: 1 });
       await backUp(cluster, 'first');

@@ -34,9 +34,10 @@ e2eTest(
       await applyBackup(cluster, 'nightly', { schedule: '@yearly', continuous: { maxLag: '1s' } });
       const writer = await startWriter(cluster);
 
-      /** Writes a key, and returns a time at which the archive has it. */
+      await runSchedule(cluster, 'first');
+
+      /** Writes a key, and returns a time at which the archive has it. Its snapshot is from the previous release. */
       const mark = async (phase: string): Promise<string> => {
-        await runSchedule(cluster, phase);
         await put(cluster, `phase/${phase}`, 'yes');
         const timeMs = Date.now();
         const check = (backup: unknown): boolean =>
@@ -47,6 +48,7 @@ e2eTest(
           what: 'the archive is current',
           check,
         });
+        await runSchedule(cluster, phase);
         return new Date(timeMs + 1_000).toISOString();
       };
       const times = [await mark('before')];
@@ -92,24 +94,34 @@ e2eTest(
     release.use(await earlierRelease(testbed, LAST_RELEASE_COMMIT));
     await release.apply({ tls: { enabled: true }, backup: await backupValues(testbed) });
     const writer = await startWriter({ testbed, space, name: NAME }, [], `${NAME}-connection`);
-    await release.backUp('before');
+    const etcdctl = (words: string) =>
+      openTerminal(testbed, folder).type(`kubectl etcd -n ${space.namespace} shell ${NAME} -- ${words}`);
+    await etcdctl('user add application:secret');
+
+    const times = new Map<string, string>();
+    const backUp = async (phase: string): Promise<void> => {
+      await etcdctl(`put phase ${phase}`);
+      await release.backUp(phase);
+      times.set(phase, new Date().toISOString());
+    };
+    await backUp('before');
 
     await writer.section('upgraded');
     release.use(currentRelease(testbed));
     await release.apply({});
-    const etcdctl = (words: string) =>
-      openTerminal(testbed, folder).type(`kubectl etcd -n ${space.namespace} shell ${NAME} -- ${words}`);
-    await etcdctl('user add application:secret');
-    await release.backUp('upgraded');
+    await backUp('upgraded');
 
     await writer.section('back');
     await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
-    await release.backUp('back');
+    await backUp('back');
     await writer.finish();
 
     await release.apply({});
     await etcdctl('user delete application');
-    await release.apply({ restore: { name: 'newest' } });
-    assert.match(await etcdctl('user list'), /application/);
+    for (const [name, time] of [...times].toReversed()) {
+      await release.apply({ restore: { name, time } });
+      assert.match(await etcdctl('get phase --print-value-only'), new RegExp(name));
+      assert.match(await etcdctl('user list'), /application/);
+    }
   },
 );
