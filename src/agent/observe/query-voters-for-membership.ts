@@ -10,6 +10,7 @@ import { type MigrationRecord, trustedSourceUrls } from '../../model/migration/m
 import { withSourceMembers } from '../../model/migration/source-members.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import type { TlsSettings } from '../tls/tls-settings.ts';
 import { contactMembers } from './contact-members.ts';
 import type { AddressBook } from './host-name-resolver.ts';
 
@@ -23,6 +24,7 @@ export type VotersSurveyDeps = {
   readonly clock: Clock;
   readonly names: ClusterNames;
   readonly ordinal: number;
+  readonly channel?: TlsSettings['channel'];
 };
 
 /** Which members to query, and which responses to trust. */
@@ -100,6 +102,7 @@ function queryMembers(
       ...query.ordinals.map((ordinal) =>
         queryMember(deps, ordinal, clientUrlOf(deps.names, ordinal), querySignal),
       ),
+      ...queryTlsMembers(deps, query, querySignal),
       ...querySource(deps, query, querySignal),
     ];
     const requests = queries.map(async (pending) => {
@@ -112,6 +115,24 @@ function queryMembers(
     await Promise.all(requests);
     return answers;
   });
+}
+
+/** While TLS is being disabled, a member that joins may find only voters that still require it. */
+function queryTlsMembers(
+  deps: VotersSurveyDeps,
+  { ordinals }: VotersQuery,
+  signal: AbortSignal,
+): readonly Promise<MemberAnswer>[] {
+  if (deps.channel !== 'either' || deps.names.clientScheme === 'https') {
+    return [];
+  }
+  const names = { ...deps.names, clientScheme: 'https' } as const;
+  return ordinals
+    .filter((ordinal) => ordinal !== deps.ordinal)
+    .map(async (ordinal) => ({
+      ...(await queryMember(deps, ordinal, clientUrlOf(names, ordinal), signal)),
+      why: '',
+    }));
 }
 
 function querySource(

@@ -99,6 +99,15 @@ describe('a survey of the voters', () => {
     assert.equal(report.kind, 'linearizable');
   });
 
+  it('reaches voters that still require TLS while TLS is being disabled', async (t) => {
+    const etcd = aFakeEtcd(3, {
+      clientUrl: (ordinal) => clientUrlOf({ ...NAMES, clientScheme: 'https' }, ordinal),
+      peerUrl: (ordinal) => peerUrlOf({ ...NAMES, peerScheme: 'https' }, ordinal),
+    });
+    const report = await surveyVoters({ ...depsOf(etcd), channel: 'either' }, ALL, t.signal);
+    assert.equal(report.kind, 'linearizable');
+  });
+
   it('trusts a list even if no member reports a leader', async (t) => {
     const etcd = threeVoters();
     const maintenance = {
