@@ -106,7 +106,7 @@ export async function measureScale(options: ScaleOptions, interrupted: AbortSign
   const { residentMB: residentMBEmpty } = await readOperatorLoad(operator);
   log(`resident memory without clusters: ${residentMBEmpty} MB`);
   const created = await measureCreation(environment, operator, keys, options, signal);
-  const quiet = await measureQuiet(operator, options.quietSeconds, signal);
+  const quiet = await measureQuiet(operator, options, signal);
   log(`idle: ${JSON.stringify(quiet)}`);
   const editSeconds = percentilesOf(
     await measureEdits(environment.client, environment.tracker, keys, EDITS, signal),

@@ -56,8 +56,26 @@ export async function readOperatorLoad(operator: OperatorProcess): Promise<Opera
   };
 }
 
-/** Measures the operator for `seconds` while no cluster changes. */
+/**
+ * Measures the operator for `seconds` while no cluster changes. If it applied objects meanwhile, the measurement is
+ * repeated once. This happens if an overloaded API server makes it lose its Lease, after which it applies every object again.
+ */
 export async function measureQuiet(
+  operator: OperatorProcess,
+  { quietSeconds, log }: { readonly quietSeconds: number; readonly log: (line: string) => void },
+  signal: AbortSignal,
+): Promise<QuietLoad> {
+  const first = await measurePeriod(operator, quietSeconds, signal);
+  if (first.callsByVerb['PATCH'] === 0) {
+    return first;
+  }
+
+  log(`not idle, so measuring again: ${JSON.stringify(first)}`);
+  await waitUntilIdle(operator, signal);
+  return measurePeriod(operator, quietSeconds, signal);
+}
+
+async function measurePeriod(
   operator: OperatorProcess,
   seconds: number,
   signal: AbortSignal,
