@@ -7,6 +7,7 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it, type TestContext } from 'node:test';
+import { LAST_RELEASE_COMMIT, whyNotBuilt } from '../../scripts/tools/ensure-earlier-release.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
@@ -94,3 +95,38 @@ it('the charts install with Helm, and the samples are accepted', { timeout: STAR
     );
   }
 });
+
+// The manual's commands use server-side apply, which Kubernetes 1.22 rejects for these CRDs.
+if (kubernetesMinor() > 22) {
+  const options = { timeout: START_TIMEOUT_MS, skip: whyNotBuilt(LAST_RELEASE_COMMIT) };
+
+  it(
+    'Helm upgrades the operator from the last release with its values, and rolls it back',
+    options,
+    async (t) => {
+      await using empty = await startRealApiServer(t.signal);
+      await using client = createRealApiClient(empty);
+      const run = await openShell(t, empty);
+      const helm = `'${await ensureGoTool(HELM)}' --namespace quorate-system`;
+      const applyCrds = '"$KUBECTL" apply --server-side --force-conflicts -f manifests/crd/';
+      const chart = 'etcd-operator manifests/charts/etcd-operator';
+      const readPod = async (): Promise<unknown> => {
+        const { body } = await client.send('GET', '/apis/apps/v1/namespaces/quorate-system/deployments');
+        return valueAt(body, 'items.0.spec.template.spec');
+      };
+
+      await run(`git archive ${LAST_RELEASE_COMMIT} manifests | tar -x -C "$HOME"`);
+      const values = 'networkPolicy.enabled=true,admission.webhook.enabled=true,logLevel=debug';
+      await run(`cd "$HOME" && ${helm} install ${chart} --create-namespace --set ${values}`);
+      const installed = await readPod();
+
+      await run(`${applyCrds} && ${helm} upgrade ${chart} --reset-then-reuse-values --set image.tag=1.2.3`);
+      const upgraded = await readPod();
+      assert.match(String(valueAt(upgraded, 'containers.0.image')), /:1\.2\.3$/);
+      assert.match(String(valueAt(upgraded, 'containers.0.args')), /--log-level=debug/);
+
+      await run(`cd "$HOME" && ${applyCrds} && ${helm} rollback etcd-operator`);
+      assert.deepEqual(await readPod(), installed);
+    },
+  );
+}
