@@ -10,7 +10,7 @@ const TIMEOUT = '--timeout=60s';
 
 e2eTest(
   'the NetworkPolicy is created and deleted as the spec changes, and no Pod is replaced',
-  { minutes: 6 },
+  { minutes: 6, lenient: 'a strict namespace denies all traffic to a cluster without its policy' },
   async (testbed) => {
     const cluster = await applyCluster(testbed, { spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });

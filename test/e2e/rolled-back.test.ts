@@ -51,7 +51,8 @@ e2eTest(
         rolledBack
           .map(({ name }) => name)
           .toSorted()
-          .join() === 'demo-0,demo-1' && conditions?.find(({ type }) => type === 'QuorumLost')?.message
+          .join() === 'demo-0,demo-1' &&
+        conditions?.find(({ type, status }) => type === 'QuorumLost' && status === 'True')?.message
       );
     });
     testbed.note(message);

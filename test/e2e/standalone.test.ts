@@ -17,7 +17,7 @@ const AGENT_IMAGE = /image: quorate:\S+/;
 
 e2eTest(
   'without an operator, kubectl scale statefulset grows and shrinks a cluster',
-  { minutes: 8 },
+  { minutes: 8, lenient: 'the manifest has no NetworkPolicy' },
   async (testbed) => {
     const { kubectl } = testbed.space;
     const manifest = readFileSync(join(MANIFESTS, 'etcd.yaml'), 'utf8');

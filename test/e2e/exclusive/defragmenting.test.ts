@@ -52,12 +52,8 @@ for (const { what, values, how, receivesSnapshot } of CASES) {
       const writer = await startWriter(cluster);
       await writer.section('defragmenting');
       await cluster.edit({ maintenance: { defrag: { schedule: '* * * * *', freeRatio: 0.3 } } });
-      const { kubectl } = cluster.space;
-      await kubectl.must(['wait', 'cronjob/demo-defrag', '--for=create', '--timeout=60s']);
-      const flags = ['--for=jsonpath={.status.lastSuccessfulTime}', `--timeout=${JOB_SECONDS_MAX}s`];
-      await kubectl.must(['wait', 'cronjob/demo-defrag', ...flags], { timeoutMs: 1_100 * JOB_SECONDS_MAX });
+      const lines = await untilJobSucceeds(cluster);
       await writer.section('afterwards');
-      const lines = await linesOfJob(cluster);
       const membersOf = (method: Method) =>
         lines.filter((line) => methodOf(line) === method).map(({ member }) => member);
       const members = membersOf(how);
@@ -114,14 +110,12 @@ function methodOf({ level, member, answer }: JobLine): Method | undefined {
   return answer === undefined ? 'restart' : 'online';
 }
 
-/** Returns the log of the first Job. The next Job may already have started. */
-async function linesOfJob({ space: { kubectl } }: TestCluster): Promise<readonly JobLine[]> {
-  const succeeded = 'jsonpath={.items[?(@.status.succeeded==1)].metadata.name}';
-  const [first = ''] = (
-    await kubectl.must(['get', 'jobs', '--sort-by=.metadata.name', '-o', succeeded])
-  ).split(' ');
-  return (await kubectl.must(['logs', `job/${first}`]))
-    .split('\n')
-    .filter((line) => line.startsWith('{'))
-    .map((line) => JSON.parse(line));
+/** Returns the log of the first Job. Its injected sidecar never exits, so the Job itself never completes. */
+function untilJobSucceeds({ space: { view, logs } }: TestCluster): Promise<readonly JobLine[]> {
+  const readLog = (): readonly JobLine[] | undefined => {
+    const all = logs.lines('defrag');
+    const lines = all.filter(({ file }) => file === all[0]?.file).map(({ line }) => line);
+    return lines.at(-1)?.['msg'] === 'nothing more to defragment' ? (lines as JobLine[]) : undefined;
+  };
+  return view.until('the first defragmentation Job has succeeded', readLog, JOB_SECONDS_MAX * 1_000);
 }
