@@ -74,7 +74,7 @@ e2eTest(
     await replaceWith(unusable);
     await untilReported(/Unschedulable|affinity/);
     await space.view.until('the volume is bound', () =>
-      /affinity/.test(JSON.stringify(cluster.status().members)),
+      /no Node has the label/.test(JSON.stringify(cluster.status().members)),
     );
     await writer.untilMore(20);
     await revert();
