@@ -38,6 +38,10 @@ export async function checkConvergence(release: Release, checker: ReleaseChecker
       name !== undefined && release.world.kube.api.replicas > 0 && restoresOf(release)?.active?.name === name
     );
   };
+  // A restore does not stop members that could not start again, and asks to correct the last edit.
+  if (release.values.cpu >= TOO_MANY_CPUS && !(await waitFor(release, 300, () => !isRunning()))) {
+    await change(release, { cpu: release.values.cpu % TOO_MANY_CPUS }, 300);
+  }
   // Each state of a restore that can be stuck has a time limit.
   if (!(await waitFor(release, 65 * 60, () => !isRunning()))) {
     fail(
@@ -123,7 +127,11 @@ async function repeatFailedDeployment(release: Release, { dataMinor }: ReleaseCh
     replicas !== size ||
     !isDeepStrictEqual(values, release.values)
   ) {
-    await change(release, hasFailedRestore(release) ? { restore: null } : {}, 300);
+    // After a held rollback, no setup Job shows that the restore of these values has failed.
+    const isFailed = restoresOf(release)?.history.some(
+      ({ name, outcome }) => name === values.restore?.name && outcome === 'Failed',
+    );
+    await change(release, hasFailedRestore(release) || isFailed ? { restore: null } : {}, 300);
   }
 }
 

@@ -130,7 +130,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
         'connection?.metadata.annotations?.[AUTH_SYNCED_ANNOTATION] !== synced',
       ],
     ],
-    breaks: 'passwordFollowsSecret',
+    breaks: 'publishedPasswordWorks',
     story: 'rotatedSecret',
   },
   {

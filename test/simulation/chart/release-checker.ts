@@ -16,6 +16,7 @@ import {
   fail,
   holdOf,
   type Invariant,
+  leaderOf,
   note,
   type Release,
   restoresOf,
@@ -40,6 +41,8 @@ export class ReleaseChecker {
   /** The minor version that each member last ran, and the format of each cluster's data. */
   readonly #memberMinors = new Map<EtcdId, number>();
   readonly #dataMinors = new Map<EtcdId, number>();
+  /** A known limit: the last member started the new version after a hook had accepted the earlier one. No Job records that. */
+  #isConvertedLate = false;
   #desired: { readonly name: string; readonly key: string } | null | undefined;
   /** The hook drops the record of a cluster whose data was deleted on request. */
   #startsOfEarlierClusters = 0;
@@ -58,7 +61,7 @@ export class ReleaseChecker {
   }
 
   afterStep(): void {
-    const { world, authStores } = this.#release;
+    const { world, authStores, applied } = this.#release;
     for (const { dir, isLeader } of world.etcd.procs) {
       if (isLeader) {
         this.#heldAtMs.set(authStores.get(dir.clusterId)?.users.get('root')?.password, world.nowMs);
@@ -66,10 +69,11 @@ export class ReleaseChecker {
         const minors = dir.membership.members.map(({ id }) =>
           world.etcd.procs.some((proc) => proc.id === id) ? (this.#memberMinors.get(id) ?? 0) : 0,
         );
-        this.#dataMinors.set(
-          dir.clusterId,
-          Math.max(this.#dataMinors.get(dir.clusterId) ?? 0, Math.min(...minors)),
-        );
+        const minor = Math.min(...minors);
+        if (minor > (this.#dataMinors.get(dir.clusterId) ?? 0)) {
+          this.#dataMinors.set(dir.clusterId, minor);
+          this.#isConvertedLate = minor > minorOf(applied.at(-1)?.values.version ?? '');
+        }
       }
     }
   }
@@ -154,7 +158,8 @@ export class ReleaseChecker {
       return ['usedNameIsRefused', `the used name ${restore?.name} although the PVCs are gone`];
     }
     const isNew = version !== release.applied.at(-1)?.values.version;
-    if (isNew && (minorOf(version) < dataMinor || minorOf(version) > dataMinor + 1)) {
+    const isKnown = !this.#isConvertedLate || leaderOf(release) !== undefined;
+    if (isNew && ((isKnown && minorOf(version) < dataMinor) || minorOf(version) > dataMinor + 1)) {
       return ['versionFitsData', `${version} for data of 3.${dataMinor}`];
     }
     // A rollback can also return to a later revision, and is refused only if data is at risk.

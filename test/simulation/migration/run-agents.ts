@@ -74,7 +74,7 @@ export async function runAgentMigration(
     }
     checker.afterStep(status);
   }
-  const stuck = `the state is ${world.kube.api.migration?.state}: ${world.kube.pods.map(({ agent }) => agent?.decision?.message).join(' ')}`;
+  const stuck = `the state is ${world.kube.api.migration?.state}: ${status.message} ${world.kube.pods.map(({ agent }) => agent?.decision?.message).join(' ')}`;
   const failure =
     world.failure ?? (world.nowMs < END_MS ? undefined : new MigrationViolation('everyMigrationEnds', stuck));
   return resultOf(world, seen, failure);

@@ -97,11 +97,13 @@ export class SourceCluster {
       maxLearners: 1,
       peerUrl: peerUrl(ordinal),
     };
-    bootEtcd(
-      world,
-      { ...place, ordinalOf, isStarved: () => false, onServing: () => undefined, onExit },
-      { kind: 'resume' },
-    );
+    // A member that was stopped while it was starting has no process to kill yet.
+    const onServing = (): void => {
+      if ((this.#downUntilMs.get(`sim-${ordinal}`) ?? 0) > world.nowMs) {
+        schedule(world, 0, 'source stops', () => this.stop(`sim-${ordinal}`, 0));
+      }
+    };
+    bootEtcd(world, { ...place, ordinalOf, isStarved: () => false, onServing, onExit }, { kind: 'resume' });
   }
 
   /** Kills a member, which starts again after `downMs`. */
