@@ -18,11 +18,10 @@ e2eTest('TLS is enabled and disabled again while clients write', { minutes: 20 }
   await writer.untilMore(50);
   for (const [security, reason] of [
     [TLS, 'Encrypted'],
-    [{}, 'PlainText'],
+    [{ tls: { enabled: false } }, 'PlainText'],
   ] as const) {
     await writer.section(reason);
     const startedMs = performance.now();
-    await cluster.edit({ security: null });
     await cluster.edit({ security });
     await untilReason(cluster, 'TLSReady', reason, SWITCH_MS_MAX);
     await cluster.untilSettled({ size: 3 });
