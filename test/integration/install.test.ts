@@ -96,8 +96,8 @@ it('the charts install with Helm, and the samples are accepted', { timeout: STAR
   }
 });
 
-// The manual's commands use server-side apply, which Kubernetes 1.22 rejects for these CRDs.
-if (kubernetesMinor() > 22) {
+// Kubernetes 1.25 rejects the validation rules in the CRDs of the last release, so there is nothing to upgrade.
+if (kubernetesMinor() > 25) {
   const options = { timeout: START_TIMEOUT_MS, skip: whyNotBuilt(LAST_RELEASE_COMMIT) };
 
   it(
