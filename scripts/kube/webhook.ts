@@ -28,7 +28,10 @@ function responseTo({ request: { uid, object } }: Review): string {
   return JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response });
 }
 
-createTlsServer({ cert: readFileSync(certificate), key: readFileSync(key) }, (request, response) => {
+// The API server does not repeat a call that fails because the webhook closes an idle connection at that moment.
+const options = { cert: readFileSync(certificate), key: readFileSync(key), keepAliveTimeout: 0 };
+
+createTlsServer(options, (request, response) => {
   json(request)
     .then((review) =>
       response.setHeader('content-type', 'application/json').end(responseTo(review as Review)),
