@@ -157,7 +157,12 @@ function checkRemoval(world: World, fact: FactOf<'changed'>, id: EtcdId, evidenc
     evidence.reason === 'LostIdentity' &&
     wasEver(world, evidence.sinceMs, (state) => state.pods[ordinal]?.uid === evidence.podUid) &&
     !holdsData(world.kube.pods.find((pod) => pod.uid === evidence.podUid)?.volume, id);
-  if (holdsData(world.kube.volumes[ordinal], id) && !isRemovedByEmptyPod) {
+  // A learner that is down gives its slot to the members that wait. The voters hold all of its data.
+  const isDeadLearner =
+    evidence.reason === 'LearnerSilent' &&
+    member.isLearner &&
+    !wasAlive(world, fact.cluster, id, evidence.sinceMs);
+  if (holdsData(world.kube.volumes[ordinal], id) && !isRemovedByEmptyPod && !isDeadLearner) {
     reportViolation(
       'noLeaveUnscaled',
       `${evidence.who} (${evidence.reason}) removed ${id}, whose data m${ordinal} still has`,
