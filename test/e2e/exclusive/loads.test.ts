@@ -41,20 +41,17 @@ e2eTest(
 
     const result = await load(cluster, { writes: 12_000, keys: 8_000, valueBytes: 60_000 });
     assert.match(result, /database space exceeded/);
-    try {
-      const { header } = JSON.parse(await callEtcd(cluster, '/v3/maintenance/status', {}));
-      await callEtcd(cluster, '/v3/kv/compaction', { revision: header.revision });
-    } catch (error) {
-      // If the full database happens to have enough free pages, the agent defragments it without a compaction.
-      testbed.note(`etcd has stopped before the compaction: ${error}`);
-    }
 
+    // The agent tries one defragmentation as soon as the alarm is raised.
     const member = await view.until('the status reports the OOM kill', () =>
       cluster
         .status()
         .members?.find(({ reason, lastOOMKillTime }) => reason === 'OutOfMemory' && lastOOMKillTime),
     );
     testbed.note(member.message ?? '');
+    const { header } = JSON.parse(await callEtcd(cluster, '/v3/maintenance/status', {}));
+    await callEtcd(cluster, '/v3/kv/compaction', { revision: header.revision });
+
     const terminal = openTerminal(testbed, testbed.folder);
     assert.match(
       await terminal.type(`kubectl etcd -n ${namespace} doctor demo; true`),
