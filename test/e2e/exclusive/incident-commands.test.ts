@@ -22,6 +22,7 @@ import { assertMembers } from '../support/oracle.ts';
 import { readRunFacts } from '../support/run-facts.ts';
 import { startForwarder } from '../support/second-site.ts';
 import { seconds } from '../support/seconds.ts';
+import { withAuth } from '../support/security-mode.ts';
 import { PLUGIN } from '../support/terminal.ts';
 import { applyCluster } from '../support/test-cluster.ts';
 import type { Testbed } from '../support/testbed.ts';
@@ -184,7 +185,7 @@ e2eTest('the three commands help the person on call for an EtcdCluster', OPTIONS
   const auth = {
     enabled: true,
     roles: [{ name: 'all', permissions: [{ access: 'ReadWrite', key: '', prefix: true }] }],
-    users: [{ name: 'apiserver', roles: ['all'] }],
+    users: [...(withAuth('demo').auth?.users ?? []), { name: 'apiserver', roles: ['all'] }],
   } as const;
   const cluster = await applyCluster(testbed, {
     spec: { size: 3, security: { tls: {}, auth, networkPolicy: true }, connectionSecret: {} },

@@ -1,6 +1,5 @@
 /** Two of three nodes fail, so quorum is lost. An administrator recovers from the surviving member. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { keysOf, put, untilPhase } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { actOnNode } from '../support/nodes.ts';
@@ -12,12 +11,11 @@ import { startWriter } from '../support/writer.ts';
 
 /** The time for nodes to boot and become ready again. */
 const BACK_MS_MAX = 240_000;
-const COMMAND = /`(kubectl [^`]* patch etcdcluster [^`]*)`/;
 
 const facts = readRunFacts();
 
 e2eTest(
-  'two of three nodes are lost: the command in the status recovers the cluster from the surviving member',
+  'two of three nodes are lost: the status suggests no recovery, but has the values to recover from the survivor',
   { minutes: 15, skip: facts.nodectl === undefined ? 'QUORATE_E2E_NODECTL is not set' : undefined },
   async (testbed) => {
     const cluster = await applyCluster(testbed, { spec: { size: 3 } });
@@ -38,9 +36,12 @@ e2eTest(
     try {
       const message = await untilLost(cluster);
       testbed.note(`reported after ${seconds(performance.now() - lostMs)}: ${message}`);
-      const command = COMMAND.exec(message)?.[1]?.replace(/^kubectl/, facts.kubectl) ?? '';
+      assert.doesNotMatch(message, /patch etcdcluster/);
+
+      const next = cluster.status().quorumLoss?.nextRecovery;
+      assert.ok(next !== undefined);
       const declaredMs = performance.now();
-      assert.equal(spawnSync('sh', ['-c', command]).status, 0, command);
+      await cluster.edit({ recovery: { ...next, from: 'Survivor' } });
       const hasNewClusterId = () => (cluster.status().clusterID ?? before) !== before;
       await cluster.space.view.until('a new cluster is formed', hasNewClusterId, BACK_MS_MAX);
       const writer = await startWriter(cluster, nodes);
