@@ -79,8 +79,8 @@ e2eTest('rollback, reinstall and helm template keep the cluster', { minutes: 15 
   };
 
   await release.apply({ version: '3.6.16' });
-  const refused = await release.run('rollback', release.release, '1');
-  assert.match(refused.stdout + refused.stderr, /does not downgrade/);
+  await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
+  assert.deepEqual(await release.versions(), ['3.6.16']);
   await release.helm('rollback', release.release, '2', '--wait', '--wait-for-jobs');
   await assertUnchanged();
 

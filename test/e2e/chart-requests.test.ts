@@ -24,9 +24,9 @@ async function assertHeld(testbed: Testbed, release: HelmRelease, reason: RegExp
   const { kubectl } = testbed.space;
   assert.equal(await kubectl.must(['get', 'configmap/application', '-o=jsonpath={.data.commit}']), 'first');
   assert.equal((await release.history()).at(-1)?.status, 'deployed');
-  const { line, diagnosis } = await why(testbed);
+  const { line, details, diagnosis } = await why(testbed);
   assert.equal(diagnosis, 'RollbackHeld', line);
-  assert.match(line, reason);
+  assert.match(details, reason);
 }
 
 function testSecurity(): void {
@@ -160,7 +160,7 @@ function testRestores(): void {
       );
       await kubectl.must(['delete', ...(await release.setupJobs())]);
       await release.assertRefused({ restore: { name: 'stuck' } }, /Failed|failed/);
-      assert.match((await why(testbed)).line, /Its Job ended before it could start/);
+      assert.match((await why(testbed)).details, /Its Job ended before it could start/);
       await stateIs('live');
 
       await release.apply({ restore: { name: 'incident', time } });
@@ -171,7 +171,7 @@ function testRestores(): void {
       await release.uninstall();
       await kubectl.must(['delete', 'pvc,secret,configmap', `--selector=etcd.etcd.io/cluster=${NAME}`]);
       await release.assertRefused({}, /Failed|failed/);
-      assert.match((await why(testbed)).line, /left over from an earlier cluster/);
+      assert.match((await why(testbed)).details, /left over from an earlier cluster/);
       await release.apply({ restore: { name: 'rebuild' } });
       await stateIs('newer');
     },

@@ -297,7 +297,9 @@ export class ChartRun {
 
   async #why(): Promise<string> {
     const { folder, space } = this.#testbed;
-    return (await this.#during(openTerminal(this.#testbed, folder).why(space.namespace, 'demo'))).line;
+    const terminal = openTerminal(this.#testbed, folder);
+    const { line, details } = await this.#during(terminal.why(space.namespace, 'demo'));
+    return `${line}${details}`;
   }
 
   #kubectl(...args: string[]): Promise<string> {

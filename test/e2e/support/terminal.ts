@@ -27,6 +27,8 @@ fi
 type FirstProblem = {
   /** The first line of the text output. */
   readonly line: string;
+  /** The indented line below it, or an empty string if the first line says everything. */
+  readonly details: string;
   /** The `diagnosis` of the first problem in the JSON output, or undefined if there is no problem. */
   readonly diagnosis: Cause | undefined;
 };
@@ -54,11 +56,11 @@ export function openTerminal({ facts, signal, plugin }: Testbed, folder: string)
       const args = ['etcd', '-n', namespace, 'why', cluster];
       // Both commands run at the same time, so that they see the same state.
       const [text, json] = await Promise.all([kubectl.run(args), kubectl.run([...args, '-o', 'json'])]);
-      const [line = ''] = text.stdout.split('\n');
+      const [line = '', second = ''] = text.stdout.split('\n');
       assert.notEqual(line, '', text.stderr);
       assert.notEqual(json.stdout, '', json.stderr);
       const { troubles }: Explanation = JSON.parse(json.stdout);
-      return { line, diagnosis: troubles[0]?.diagnosis };
+      return { line, details: second.startsWith('  ') ? second : '', diagnosis: troubles[0]?.diagnosis };
     },
     type: async (command, answer = '') => {
       // `script` provides a TTY, without which the plugin does not prompt.
