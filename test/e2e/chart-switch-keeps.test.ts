@@ -125,7 +125,10 @@ function testLastRelease(): void {
 
   e2eTest('a switch that the last version has begun continues', options, async (testbed) => {
     const { view } = testbed.space;
-    const { release } = await installOldChart(testbed);
+    const { release, source } = await installOldChart(testbed);
+    // The last version takes a root password in the Pods as proof that authentication is enabled.
+    await source.etcdctl('auth', 'enable');
+    release.change({ auth: {} });
     release.use(await earlierRelease(testbed, LAST_RELEASE_COMMIT));
     // Only one new Pod can be scheduled.
     const podLabels = { ...SAME_SELECTOR.podLabels, switched: 'yes' };
