@@ -45,7 +45,9 @@ e2eTest('under Argo CD, a withdrawn restore never runs', { minutes: 12 }, async 
   // The member has the only PVC that the quota allows, so the restore cannot get its work volume.
   await kubectl.must(['create', 'quota', 'volumes', '--hard=persistentvolumeclaims=1']);
   await kubectl.must(['wait', 'quota/volumes', '--for=jsonpath={.status.used.persistentvolumeclaims}=1']);
-  await application.sync({ ...values, restore: { name: 'oops' } });
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const jobs = { workVolume: { ephemeral: { volumeClaimTemplate: { spec } } } };
+  await application.sync({ ...values, jobs, restore: { name: 'oops' } });
   await view.until('the quota blocks the restore', () =>
     view.events().some(({ message }) => message.includes('exceeded quota')),
   );
