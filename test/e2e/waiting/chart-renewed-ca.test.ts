@@ -14,18 +14,19 @@ import type { Testbed } from '../support/testbed.ts';
 
 /** After a renewal, the leaves, the kubelet and three restarts have four minutes before the earlier CA expires. */
 const CA_LIFETIME = { duration: '7m', renewBefore: '4m' };
-const LEAF_LIFETIME = { duration: '1h', renewBefore: '59m15s' };
 const OPTIONS = { minutes: 20 };
 const POLL_MS = 2_000;
 
-async function patchCertificates(
-  { space: { kubectl } }: Testbed,
-  isCa: boolean,
-  spec: object,
-): Promise<void> {
+/**
+ * Stands in for the renewal of the leaves after 15 days, in the way of `cmctl renew`. A shorter period in their spec
+ * would not last, because the operator restores it.
+ */
+async function renewLeaves({ space: { kubectl } }: Testbed): Promise<void> {
   const names = (await kubectl.must(['get', 'certificates', '-o=name'])).trim().split('\n');
-  const selected = names.filter((name) => name.endsWith(ISSUER) === isCa);
-  await kubectl.must(['patch', ...selected, '--type=merge', `--patch=${JSON.stringify({ spec })}`]);
+  const value = { type: 'Issuing', status: 'True', reason: 'ManuallyTriggered' };
+  const patch = JSON.stringify([{ op: 'add', path: '/status/conditions/-', value }]);
+  const leaves = names.filter((name) => !name.endsWith(ISSUER));
+  await kubectl.must(['patch', ...leaves, '--subresource=status', '--type=json', `--patch=${patch}`]);
 }
 
 /** Writes to the cluster `name` until two CAs have expired. Returns the most members that were down at one time. */
@@ -42,9 +43,16 @@ async function outliveTwoCas(
     Object.fromEntries(
       Object.entries<string>((await read('secret', secret)).data).map(([key, text]) => [key, atob(text)]),
     );
-  await patchCertificates(testbed, true, { ...CA_LIFETIME, privateKey: { rotationPolicy } });
+  const expiryOfCa = async () => Date.parse((await read('certificate', ISSUER)).status.notAfter);
+  const spec = { ...CA_LIFETIME, privateKey: { rotationPolicy } };
+  await space.kubectl.must([
+    'patch',
+    'certificate',
+    ISSUER,
+    '--type=merge',
+    `--patch=${JSON.stringify({ spec })}`,
+  ]);
   await install();
-  await patchCertificates(testbed, false, LEAF_LIFETIME);
 
   const clients = new CampaignClients();
   const stop = new AbortController();
@@ -64,11 +72,15 @@ async function outliveTwoCas(
 
   let downMax = 0;
   for (
-    const expiries = new Set<number>();
+    const expiries = new Set([await expiryOfCa()]);
     [...expiries].filter((ms) => ms < Date.now()).length < 2;
     await connectTo()
   ) {
-    expiries.add(Date.parse((await read('certificate', ISSUER)).status.notAfter));
+    const expiry = await expiryOfCa();
+    if (!expiries.has(expiry)) {
+      expiries.add(expiry);
+      await renewLeaves(testbed);
+    }
     downMax = Math.max(downMax, pods().filter((pod) => !pod?.ready || pod.deleting).length);
   }
 
