@@ -46,7 +46,7 @@ export function checkChange(
   const message =
     checkDisablingTls(config, release, isRollback) ??
     checkCompatibility(config, release) ??
-    (isRollback ? undefined : checkClaims(config, release)) ??
+    (isRollback ? undefined : (checkClaims(config, release) ?? checkIssuer(config, release))) ??
     checkVolumes(config, release) ??
     checkStoppedSize(config, release) ??
     (isUnformed(release) ? undefined : checkClientPort(config, release));
@@ -112,8 +112,8 @@ function checkSecurity(config: ChartConfig, release: ReleaseFacts): string | und
 }
 
 /**
- * An upgrade without TLS has probably lost its values, so only a rollback disables TLS. A release with a password would
- * start with the certificates of cert-manager, whose Secrets it reuses.
+ * An upgrade without TLS has probably lost its values, so only a rollback disables TLS, or the upgrade that completes a
+ * held one. A release with a password would start with the certificates of cert-manager, whose Secrets it reuses.
  */
 function checkDisablingTls(
   config: ChartConfig,
@@ -122,9 +122,17 @@ function checkDisablingTls(
 ): string | undefined {
   const reusesSecrets =
     config.security === 'password' && currentSecurityOf(config, release) === 'tls-cert-manager';
-  return changesTls(config, release) && !hasTls(config) && (!isRollback || reusesSecrets)
+  const isRequested = isRollback || release.heldSecurity === config.security;
+  return changesTls(config, release) && !hasTls(config) && (!isRequested || reusesSecrets)
     ? 'The cluster uses TLS, and these values would disable it. Set tls.enabled=true and the other values tls.* as before, or restore a backup into a new release.'
     : undefined;
+}
+
+function checkIssuer({ issuer, skipsHealthChecks }: ChartConfig, release: ReleaseFacts): string | undefined {
+  const before = release.annotation?.issuer ?? issuer;
+  return before === issuer || skipsHealthChecks || !release.pods.some(({ ready }) => ready)
+    ? undefined
+    : `tls.issuerRef changes from ${before} to ${issuer}. If the new issuer has another CA, all members restart at once, and then reject the current certificates of the clients. ${TO_SKIP_CHECKS}`;
 }
 
 /**

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import * as v from 'valibot';
 import type { PasswordVerdict } from '../adapters/etcd/auth-api.ts';
+import { QUOTA_METRIC } from '../adapters/etcd/startup-status-reader.ts';
 import type { LiveObject, NetworkPolicy, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { schemaFor } from '../adapters/kube/object-schema.ts';
 import { parseQuantity } from '../api/quantity.ts';
@@ -63,7 +64,7 @@ export function checkOldStatefulSet(config: ChartConfig, set: LiveObject<Statefu
     ? (checkOldVolumes(config, set) ??
         checkOldDataDirectory(config, set) ??
         checkOldTokens(config, set) ??
-        checkOldQuota(config, set))
+        checkOldDefaults(config, set))
     : `The size must not change during the switch. Set replicaCount=${replicas}.`;
 }
 
@@ -115,21 +116,63 @@ function checkOldDataDirectory(config: ChartConfig, set: LiveObject<StatefulSet>
     : undefined;
 }
 
-/** The agent limits the quota to what the volume can hold. The values must name a quota that is lower than before. */
-function checkOldQuota(
-  { options, volumeSize, isEphemeral }: ChartConfig,
+const RETENTION_FLAG = 'auto-compaction-retention';
+const DEFAULT_RETENTION = '1h';
+const DEFAULT_MEMORY_BYTES = 2 ** 30;
+
+/** Helm prints its notes only after the change, and omits those of a subchart, so the values must decide. */
+function checkOldDefaults(
+  { flags, hasDefaultResources }: ChartConfig,
   set: LiveObject<StatefulSet>,
 ): string | undefined {
-  const old = Number(etcdOf(set).flagOf('quota-backend-bytes')) || QUOTA_BYTES_DEFAULT;
+  const retention = etcdOf(set).flagOf(RETENTION_FLAG) ?? '';
+  const etcd = set.spec?.template.spec?.containers.find(({ name }) => name === ETCD_CONTAINER);
+  const memory = etcd?.resources?.limits?.['memory'];
+
+  const changes = [
+    flags[RETENTION_FLAG] === DEFAULT_RETENTION &&
+      retention !== DEFAULT_RETENTION &&
+      `By default, this chart permanently discards key history after an hour. Set autoCompactionRetention="${retention}" to keep the old behavior, or autoCompactionRetention=60m to accept that.`,
+    hasDefaultResources &&
+      (parseQuantity(memory ?? '') ?? Infinity) > DEFAULT_MEMORY_BYTES &&
+      `By default, this chart limits etcd to 1Gi of memory. Set ${memory ? `resources.limits.memory=${memory}` : 'resourcesPreset=none'} to keep the old behavior, or set other resources.`,
+  ];
+  return changes.filter(Boolean).join(' ') || undefined;
+}
+
+/** Clients keep writing during the switch, and the alarm of a full database outlasts a rollback. */
+const QUOTA_SHARE_MAX = 0.8;
+
+/**
+ * The agent limits the quota to what the volume can hold. The values must name a quota that is lower than before.
+ * `metrics` are those of each old member, and are empty if the member has not provided them.
+ */
+export function checkOldQuota(
+  { options, volumeSize, isEphemeral }: ChartConfig,
+  set: LiveObject<StatefulSet>,
+  metrics: readonly ReadonlyMap<string, string>[],
+): string | undefined {
+  const largest = (name: string): number => Math.max(...metrics.map((each) => Number(each.get(name))));
+  const old =
+    largest(QUOTA_METRIC) || Number(etcdOf(set).flagOf('quota-backend-bytes')) || QUOTA_BYTES_DEFAULT;
   const named = Number(valueAt(options, 'quotaBackendBytes')) || undefined;
   const fitting = isEphemeral ? Infinity : quotaFitting(parseQuantity(volumeSize) ?? 0);
   const quota = Math.min(named ?? QUOTA_BYTES_DEFAULT, fitting);
-  if (quota >= old || quota === named) {
+  const used = largest('etcd_mvcc_db_total_size_in_bytes');
+  if (quota >= old || (quota === named && used <= quota * QUOTA_SHARE_MAX)) {
     return undefined;
   }
-  return old <= fitting
-    ? `The switch would lower the quota of the database. To keep it, set extraArgs.quota-backend-bytes=${old}.`
-    : `The switch would lower the quota of the database from ${old} to ${quota} bytes, because a volume of ${volumeSize} must also hold the WAL and a second copy of the database. Accept that with extraArgs.quota-backend-bytes=${fitting}. Or first expand each PVC, delete the StatefulSet with --cascade=orphan, and upgrade the old chart with the new persistence.size.`;
+
+  const database = Number.isNaN(used) ? 'whose size a member has not reported' : `which has ${used} bytes`;
+  const change = `The switch would lower the quota of the database, ${database}, from ${old} to ${quota} bytes.`;
+  if (old <= fitting) {
+    return `${change} To keep it, set extraArgs.quota-backend-bytes=${old}.`;
+  }
+  const remedy =
+    used <= fitting * QUOTA_SHARE_MAX
+      ? `Accept that with extraArgs.quota-backend-bytes=${fitting}.`
+      : 'etcd could then reject all writes, so compact and defragment the database, and try again.';
+  return `${change} A volume of ${volumeSize} must also hold the WAL and a second copy of the database. ${remedy} Or first expand each PVC, delete the StatefulSet with --cascade=orphan, and upgrade the old chart with the new persistence.size.`;
 }
 
 /** NetworkPolicies add up, so the policy of the release can open what other policies have closed, or close what was open. */

@@ -55,6 +55,8 @@ const configSchema = v.object({
   backup: v.nullable(backupSchema),
   /** What the release's NetworkPolicy allows. Set only in the hook, and only if there is such a policy. */
   networkPolicy: v.exactOptional(v.object({ allowExternal: v.boolean(), allowExternalEgress: v.boolean() })),
+  /** Set only in the hook, if the values leave the resources of etcd to the chart. */
+  hasDefaultResources: v.exactOptional(v.boolean()),
   /** The immutable fields of the StatefulSet. Set only in the hook. */
   immutableFields: v.exactOptional(
     v.looseObject({ selector: v.looseObject({ matchLabels: v.record(text, text) }) }),

@@ -8,22 +8,29 @@ import { isDeepStrictEqual } from 'node:util';
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { KubeMetadata, LiveObject, Pod, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
-import { HOLD_ANNOTATION, type RollbackHold, readRollbackHold } from '../resources/chart-annotation.ts';
+import { parseConfigMapEntry } from '../model/stored-format-versioning.ts';
+import {
+  HOLD_ANNOTATION,
+  holdSchema,
+  type RollbackHold,
+  readRollbackHold,
+} from '../resources/chart-annotation.ts';
 import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
 import { everyPodNameOf } from '../resources/object-names.ts';
 import { changeSet } from './change-stateful-set.ts';
 import type { ChartContext } from './job-context.ts';
-import type { ObservedRelease } from './observe-release.ts';
+import { type ObservedRelease, writeRecordData } from './observe-release.ts';
 
 // Each function returns whether it has made a change, after which the release must be observed again.
 
 /** Takes one step toward holding the rollback. `message` says why etcd cannot follow. */
 export async function holdRollback(
   context: ChartContext,
-  { liveSet, liveRecord, livePods, annotation, recorded, pods }: ObservedRelease,
+  observed: ObservedRelease,
   message: string,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const { liveSet, liveRecord, livePods, annotation, recorded, pods } = observed;
   const { name, setupJob, size: target } = context.config;
   if (liveSet === undefined || annotation === undefined) {
     return false;
@@ -36,8 +43,7 @@ export async function holdRollback(
   const partition = everyPodNameOf(name).length;
   const isChanged = liveSet.spec?.updateStrategy?.rollingUpdate?.partition !== partition;
   if (isChanged || !before?.setupJobs.includes(setupJob) || before.size !== size) {
-    const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition } };
-    const template = before?.isInEffect ? before.template : unrecordedTemplateOf(liveSet, pods);
+    const template = before?.isInEffect ? before.template : unrecordedTemplateOf(observed);
     const hold: RollbackHold = {
       format: 1,
       setupJobs: before?.isInEffect ? [annotation.setupJob, setupJob] : [setupJob],
@@ -47,8 +53,10 @@ export async function holdRollback(
       generation: generation + Number(isChanged),
       message,
     };
-    const annotations = { ...liveSet.metadata.annotations, [HOLD_ANNOTATION]: JSON.stringify(hold) };
-    await changeSet(context, liveSet, { updateStrategy }, signal, annotations);
+    await applyHold(context, liveSet, hold, signal);
+    return true;
+  }
+  if (await copyHold(context, observed, before, signal)) {
     return true;
   }
 
@@ -67,11 +75,76 @@ export async function holdRollback(
   return true;
 }
 
+function applyHold(
+  context: ChartContext,
+  set: LiveObject<StatefulSet>,
+  hold: RollbackHold,
+  signal: AbortSignal,
+): Promise<void> {
+  const rollingUpdate = { partition: everyPodNameOf(context.config.name).length };
+  const annotations = { ...set.metadata.annotations, [HOLD_ANNOTATION]: JSON.stringify(hold) };
+  return changeSet(
+    context,
+    set,
+    { updateStrategy: { type: 'RollingUpdate', rollingUpdate } },
+    signal,
+    annotations,
+  );
+}
+
+function servedTemplateOf({ liveSet, pods }: ObservedRelease) {
+  const isRolledOut = pods.every(({ revision }) => revision === liveSet?.status?.updateRevision);
+  return isRolledOut && pods.some(({ ready }) => ready) ? liveSet?.spec?.template : undefined;
+}
+
 /** A partition selects the last template with which all Pods were ready at once. The data may have outgrown that one. */
-function unrecordedTemplateOf({ spec, status }: LiveObject<StatefulSet>, pods: ObservedRelease['pods']) {
-  const hasServed =
-    pods.every(({ revision }) => revision === status?.updateRevision) && pods.some(({ ready }) => ready);
-  return hasServed && status?.currentRevision !== status?.updateRevision ? spec?.template : undefined;
+function unrecordedTemplateOf(observed: ObservedRelease) {
+  const { currentRevision, updateRevision } = observed.liveSet?.status ?? {};
+  return currentRevision === updateRevision ? undefined : servedTemplateOf(observed);
+}
+
+/** The key of the formation ConfigMap with a copy of the hold. A forced rollback replaces the whole StatefulSet. */
+const COPY_KEY = 'chartHold';
+
+function readCopy({ data }: ObservedRelease): RollbackHold | undefined {
+  const copy = parseConfigMapEntry(holdSchema, data[COPY_KEY] ?? '');
+  return 'invalid' in copy ? undefined : copy;
+}
+
+/** The copy has the template in any case, because a partition does not bring back a Pod that was replaced. */
+async function copyHold(
+  context: ChartContext,
+  observed: ObservedRelease,
+  { isInEffect: _, ...hold }: RollbackHold & { readonly isInEffect: boolean },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const before = readCopy(observed);
+  const template = hold.template ?? servedTemplateOf(observed) ?? before?.template;
+  const text = JSON.stringify({ ...hold, template });
+  const isOutdated = observed.data[COPY_KEY] !== text;
+  if (isOutdated) {
+    await writeRecordData(context, observed, { ...observed.data, [COPY_KEY]: text }, signal);
+  }
+  return isOutdated;
+}
+
+/** Puts the hold back after a forced rollback has removed it. */
+export async function reinstateHold(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { liveSet, annotation } = observed;
+  const copy = readCopy(observed);
+  if (
+    liveSet === undefined ||
+    readRollbackHold(liveSet) ||
+    !copy?.setupJobs.includes(annotation?.setupJob ?? '')
+  ) {
+    return false;
+  }
+  await applyHold(context, liveSet, copy, signal);
+  return true;
 }
 
 /** Puts the template of the Pods back after the rollback, if the partition cannot keep it. */
@@ -144,6 +217,12 @@ export async function acceptDuringHold(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { liveSet } = observed;
+  const { [COPY_KEY]: copy, ...data } = observed.data;
+  if (copy !== undefined) {
+    await writeRecordData(context, observed, data, signal);
+    return true;
+  }
+
   const { isInEffect: _, ...hold } = readRollbackHold(liveSet) ?? { isInEffect: false, setupJobs: [] };
   // Without Pods, Kubernetes forgets the template that has served, so the partition would select the wrong one.
   if (liveSet?.spec?.replicas === 0) {

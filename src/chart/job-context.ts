@@ -38,7 +38,7 @@ export type ChartContext = {
     RecordClient;
   /** The client for the agents and the peer ports. */
   readonly http: HttpClient;
-  /** Loads the agents' certificate, which `http` then presents. Its Secret may be created after the Job has started. */
+  /** Loads the agents' certificate, which `http` then presents. Its Secret may be created or replaced after the Job has started. */
   readonly loadIdentity: (signal: AbortSignal) => Promise<TlsMaterial | undefined>;
   /** The wall clock. */
   readonly nowMs: () => number;
@@ -63,7 +63,9 @@ export function openChartContext(
     nowMs: Date.now,
     loadIdentity: async (signal) => {
       const name = chartNamesOf(config.name).agentSecret;
-      identity ??= materialOf(await readObject({ api, config }, SECRET, name, signal));
+      const current = materialOf(await readObject({ api, config }, SECRET, name, signal)) ?? identity;
+      // Another object would close the open connections.
+      identity = isDeepStrictEqual(current, identity) ? identity : current;
       return identity;
     },
     [Symbol.asyncDispose]: async () => {

@@ -6,7 +6,12 @@ import { POD } from '../adapters/kube/resource-type.ts';
 import { parseAgentStatus } from '../model/agent-status.ts';
 import type { ConfigMapData } from '../model/formation-config-map.ts';
 import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../model/restore-progress-record.ts';
-import { type ChartAnnotation, readChartAnnotation } from '../resources/chart-annotation.ts';
+import {
+  type ChartAnnotation,
+  type ChartSecurity,
+  readChartAnnotation,
+  readHeldSecurity,
+} from '../resources/chart-annotation.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { withCommonMetadata } from '../resources/object-metadata.ts';
@@ -32,6 +37,7 @@ import { NO_RESTORES } from './restore-requests.ts';
 export type ReleaseFacts = ObservedCluster & {
   /** The current desired state. Undefined if there is no StatefulSet, or if another chart created it. */
   readonly annotation: ChartAnnotation | undefined;
+  readonly heldSecurity?: ChartSecurity | undefined;
   readonly recorded: RecordedState | undefined;
   readonly restores: RestoreRecord;
 };
@@ -87,6 +93,7 @@ export async function observeRelease(
     claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
     record: readRecord(isAbsent ? undefined : liveRecord),
     annotation: readChartAnnotation(liveSet),
+    heldSecurity: readHeldSecurity(liveSet),
     recorded: readRecordedState(data),
     restores: readRestores(data),
     liveSet,

@@ -241,7 +241,7 @@ export class RestoreDataServer {
       const folder = folderOf(config);
       await using opened = await openRestoreStore(job);
       const { histories } = await readCatalog(opened.store, folder, signal);
-      const earlier = findEarlierRun(restore, active.kind, { histories, folder }, history);
+      const earlier = findEarlierRun(restore, active, { histories, folder }, history);
       if (earlier !== undefined) {
         throw new ChartError(earlier, 'CHART_RESTORE_FAILED');
       }

@@ -132,8 +132,10 @@ export function withDeadline(
 const USED_NAMES_MAX = 16;
 
 /** Returns the names that each backup records, because the record is lost with the namespace while the values survive. */
-export function usedNamesOf(record: RestoreRecord | undefined): string[] {
-  return (record?.history ?? []).map(({ name }) => name).slice(-USED_NAMES_MAX);
+export function usedNamesOf(record: RestoreRecord | undefined, requested: RestoreValues | null): string[] {
+  // If the Job of a request never starts, nothing records its end.
+  const names = [...(record?.history ?? []), ...(requested ? [requested] : [])].map(({ name }) => name);
+  return [...new Set(names)].slice(-USED_NAMES_MAX);
 }
 
 /**
@@ -142,7 +144,7 @@ export function usedNamesOf(record: RestoreRecord | undefined): string[] {
  */
 export function findEarlierRun(
   values: RestoreValues,
-  kind: Transaction['kind'],
+  { kind, from }: Pick<Transaction, 'kind' | 'from'>,
   { histories, folder }: { readonly histories: readonly RevisionHistory[]; readonly folder: string },
   selected: string | undefined,
 ): string | undefined {
@@ -151,7 +153,9 @@ export function findEarlierRun(
   if (kind === 'New' && ['', folder].includes(path) && time === '' && history === '') {
     return undefined;
   }
-  const newer = histories.find(({ snapshots, parent }) => {
+  // The backups of the running cluster also name a request that is still waiting.
+  const others = histories.filter(({ id }) => id !== from?.clusterId);
+  const newer = others.find(({ snapshots, parent }) => {
     const { usedRestores } = snapshots.findLast(isUsable)?.manifest.cluster ?? {};
     // An earlier release records no names, so any restore from the same history can have been this one.
     return usedRestores?.includes(name) ?? (kind === 'New' && parent !== undefined && parent === selected);

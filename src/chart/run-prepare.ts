@@ -33,7 +33,7 @@ import {
 } from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
 import { ChartError } from './config.ts';
-import { acceptDuringHold, holdRollback, returnPods } from './hold-rollback.ts';
+import { acceptDuringHold, holdRollback, reinstateHold, returnPods } from './hold-rollback.ts';
 import {
   type ChartContext,
   type JobStep,
@@ -75,7 +75,10 @@ export function createPrepareStep(context: ChartContext): JobStep {
 
   const check = async (observed: ObservedRelease, signal: AbortSignal): Promise<JobStepResult> => {
     const { liveSet, nowMs } = observed;
-    if (await returnPods(context, observed, false, signal)) {
+    if (
+      (await reinstateHold(context, observed, signal)) ||
+      (await returnPods(context, observed, false, signal))
+    ) {
       return { kind: 'again' };
     }
     if (wasDeletedOnRequest(observed)) {
@@ -114,8 +117,13 @@ export function createPrepareStep(context: ChartContext): JobStep {
       return { kind: isReady ? 'done' : 'again' };
     }
 
-    return check(observed, signal).catch((error: unknown) => {
-      if (!(error instanceof ChartError && isRollback(context, observed) && observed.annotation)) {
+    return check(observed, signal).catch(async (error: unknown) => {
+      if (!(error instanceof ChartError && observed.annotation)) {
+        throw error;
+      }
+      if (!isRollback(context, observed)) {
+        // A restore in refused values would otherwise run whenever the other values are corrected.
+        await recordDeadline(context, observed, signal);
         throw error;
       }
       refusal = error.message;
@@ -303,14 +311,25 @@ async function retireEarlierRevisions(
     await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
     return false;
   }
-  const timed = withDeadline(config.restore, observed);
-  if (timed !== undefined) {
-    await writeRecordData(context, observed, timed, signal);
+  if (await recordDeadline(context, observed, signal)) {
     return false;
   }
 
   await deleteSetupJobs(context, observed, jobs, signal);
   return true;
+}
+
+/** Returns whether the formation ConfigMap was outdated. */
+async function recordDeadline(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const timed = withDeadline(context.config.restore, observed);
+  if (timed !== undefined) {
+    await writeRecordData(context, observed, timed, signal);
+  }
+  return timed !== undefined;
 }
 
 async function deleteSetupJobs(

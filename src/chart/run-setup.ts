@@ -35,7 +35,7 @@ import type { Logger } from '../runtime/logger.ts';
 import { changeSet, SWITCHING } from './change-stateful-set.ts';
 import { checkCompatibility } from './check-change.ts';
 import { ChartError, chartNamesOf, INHERITED_FIELDS } from './config.ts';
-import { endHold, returnPods, returnTemplate } from './hold-rollback.ts';
+import { endHold, reinstateHold, returnPods, returnTemplate } from './hold-rollback.ts';
 import {
   type ChartContext,
   type JobStep,
@@ -110,6 +110,9 @@ export function createSetupStep(unguarded: ChartContext, effects: SetupEffects):
       return { kind: 'done' };
     }
     waitsUntilMs = 0;
+    if (await reinstateHold(deps, observed, signal)) {
+      return { kind: 'again' };
+    }
     const hold = readRollbackHold(observed.liveSet);
     if (hold?.isInEffect) {
       return keepHeld(deps, observed, hold.message, signal);

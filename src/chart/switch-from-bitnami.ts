@@ -10,6 +10,7 @@ import { isAuthDisabled } from '../adapters/etcd/classify-error.ts';
 import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import { createEtcd3Clients } from '../adapters/etcd/etcd3-clients.ts';
 import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
+import { fetchMetrics } from '../adapters/etcd/startup-status-reader.ts';
 import { failureText } from '../adapters/kube/api-call-outcome.ts';
 import type { LiveObject, NetworkPolicy, StatefulSet } from '../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../adapters/kube/list-all-pages.ts';
@@ -29,6 +30,7 @@ import { type ChangeObjection, checkChange } from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
 import {
   checkOldAuthentication,
+  checkOldQuota,
   checkOldReachability,
   checkOldStatefulSet,
   checkOldVersions,
@@ -41,7 +43,7 @@ import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
 import { oldestVersionRun, recordedStateEntry } from './recorded-state.ts';
-import { findSigningKeyProblem, readDesiredPassword, writeSecrets } from './write-secrets.ts';
+import { findSigningKeyProblem, keepOldSecrets, readDesiredPassword, writeSecrets } from './write-secrets.ts';
 
 type OldCluster = {
   readonly clusterId: EtcdId;
@@ -77,12 +79,14 @@ export async function switchFromBitnami(
     refusalOf(checkOldVersions(config, old.pods)) ??
     checkChange(config, surveyed) ??
     (await checkPassword(context, old, signal)) ??
+    refusalOf(checkOldQuota(config, liveSet, await fetchOldMetrics(context, old, signal))) ??
     (await checkEtcdImage(context, peers, signal));
   if (objection !== undefined) {
     return objection;
   }
 
   await writeSecrets(context, observed, 'create', signal);
+  await keepOldSecrets(context, signal);
   await recordOldCluster(context, surveyed, old.clusterId, signal);
   await labelOldPods(context, old.pods, signal);
   return undefined;
@@ -128,6 +132,11 @@ async function checkPassword(
     return { kind: 'wait', message };
   }
   return refusalOf(checkOldAuthentication(config, answer.kind === 'unknown' ? 'disabled' : answer.value));
+}
+
+function fetchOldMetrics({ config, http }: ChartContext, { pods }: OldCluster, signal: AbortSignal) {
+  const urls = pods.map(({ podIP = '' }) => `http://${urlHostOf(podIP)}:${portsOf(config).client}`);
+  return Promise.all(urls.map((url) => fetchMetrics(http, url, signal)));
 }
 
 /** Queries the peer port of every old member, which needs no password. */

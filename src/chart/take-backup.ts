@@ -118,7 +118,7 @@ export async function takeChartBackup(
       id,
       version,
       ...lineageOf(restores, id),
-      usedRestores: usedNamesOf(restores),
+      usedRestores: usedNamesOf(restores, config.restore),
     },
     members: chartMembersOf(config),
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,

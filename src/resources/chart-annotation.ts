@@ -47,6 +47,8 @@ export const chartAnnotationSchema = v.object({
   valuesKey: v.exactOptional(text),
   /** The Secret that `tls.existingSecret` names. Absent in earlier releases. */
   tlsSecret: v.optional(text, ''),
+  /** The kind and the name in `tls.issuerRef`. Absent in earlier releases. */
+  issuer: v.exactOptional(text),
   /** Set if `claimDigest` is `inherited`: the digest of the PVC template that the values describe. */
   valuesClaimDigest: v.exactOptional(text),
   /** Absent if all ports have their defaults. */
@@ -68,7 +70,7 @@ export function portsOf(
 export const HOLD_ANNOTATION = 'etcd.etcd.io/held-rollback';
 
 /** The hook adds this annotation if etcd cannot follow a rollback. A partition then keeps the Pods as they are. */
-const holdSchema = v.object({
+export const holdSchema = v.object({
   format: v.literal(1),
   /** The setup Jobs of the revisions that etcd does not follow. */
   setupJobs: v.array(text),
@@ -99,6 +101,12 @@ export function readRollbackHold(
   const hold = parseAnnotation(holdSchema, set, HOLD_ANNOTATION);
   const { setupJob = '' } = parseAnnotation(chartAnnotationSchema, set, CHART_ANNOTATION) ?? {};
   return hold && { ...hold, isInEffect: hold.setupJobs.includes(setupJob) };
+}
+
+/** Returns the security that a held rollback has requested. */
+export function readHeldSecurity(set: Annotated): ChartSecurity | undefined {
+  const applied = parseAnnotation(chartAnnotationSchema, set, CHART_ANNOTATION);
+  return readRollbackHold(set)?.isInEffect ? applied?.security : undefined;
 }
 
 /**

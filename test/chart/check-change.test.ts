@@ -41,6 +41,11 @@ const USED_BY_FORMAT_1 = {
 const RAN_3_5 = { recorded: { ...CHART_CONFIG, size: 1, version: '3.5.35' } };
 const WITH_PASSWORD = { recorded: { ...CHART_CONFIG, security: 'password' } } as const;
 const RAN_TLS = { recorded: { ...CHART_CONFIG, ...TLS }, annotation: { ...LIVE, ...TLS } };
+const ISSUED = { security: 'tls-cert-manager', issuer: 'Issuer/old' } as const;
+const RAN_ISSUED = release(THREE, 3, {
+  recorded: { ...CHART_CONFIG, ...ISSUED },
+  annotation: { ...LIVE, ...ISSUED },
+});
 
 const PORTS = { client: 2379, peer: 2380, metrics: 2381, service: 2379 };
 const EPHEMERAL = { isEphemeral: true };
@@ -125,6 +130,18 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
   ['enabling TLS with one member', { ...TLS, size: 1 }, release(ONE, 1)],
   ['enabling TLS and scaling down', { ...TLS, ...RESTART, size: 1 }, release(THREE), /^scale 2/],
   ['disabling TLS', { size: 1 }, release(ONE, 1, RAN_TLS), /^refuse.*tls.enabled=true/],
+  [
+    'disabling TLS as a held rollback has requested',
+    { size: 1 },
+    release(ONE, 1, { ...RAN_TLS, heldSecurity: 'none' }),
+  ],
+  [
+    'another issuer',
+    { ...ISSUED, issuer: 'Issuer/new' },
+    RAN_ISSUED,
+    /^refuse.*from Issuer\/old to Issuer\/new/,
+  ],
+  ['another issuer at the risk of the user', { ...ISSUED, ...SKIP, issuer: 'Issuer/new' }, RAN_ISSUED],
   [
     'another source of certificates',
     { security: 'tls-secret', size: 1 },

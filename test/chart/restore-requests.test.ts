@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { findEarlierRun, NO_RESTORES, withDeadline } from '../../src/chart/restore-requests.ts';
+import { findEarlierRun, NO_RESTORES, usedNamesOf, withDeadline } from '../../src/chart/restore-requests.ts';
+import type { EtcdId } from '../../src/model/member.ts';
 import { BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../jobs/support/model-etcd.ts';
 import { anObservedCluster } from '../support/observed-cluster-fixture.ts';
@@ -18,12 +19,22 @@ it('a request is cancelled six hours after a Job first saw it, however many upgr
   assert.equal(at(7, data, { ...NEWEST, name: 'next' })?.['restores'], undefined);
 });
 
+it('a request that waited during a backup runs on that cluster, but not on a rebuilt one', async () => {
+  const world = new BackupWorld();
+  Object.assign(world.cluster, { usedRestores: usedNamesOf(NO_RESTORES, EARLIER) });
+  await world.backUp();
+  const store = { histories: await world.histories(), folder: FOLDER };
+  const from = { clusterId: 'a1' as EtcdId, generation: 1 };
+  assert.match(findEarlierRun(EARLIER, { kind: 'New' }, store, 'a1') ?? '', /left over/);
+  assert.equal(findEarlierRun(EARLIER, { kind: 'Replace', from }, store, 'a1'), undefined);
+});
+
 for (const usedRestores of [['incident'], undefined]) {
   it(`a rebuilt release does not repeat a restore that its backups ${usedRestores ? 'name' : 'suggest'}`, async () => {
     const world = new BackupWorld();
     await world.backUp();
     const find = async (values: typeof NEWEST, kind: 'New' | 'Replace' = 'New') =>
-      findEarlierRun(values, kind, { histories: await world.histories(), folder: FOLDER }, 'a1');
+      findEarlierRun(values, { kind }, { histories: await world.histories(), folder: FOLDER }, 'a1');
     assert.equal(await find(EARLIER), undefined);
 
     world.etcd = new ModelEtcd('b2', 2_000_000_000n);

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import { QUOTA_METRIC, readMetrics } from '../../src/adapters/etcd/startup-status-reader.ts';
 import { checkEtcdImage } from '../../src/chart/check-etcd-image.ts';
 import {
   checkOldAuthentication,
+  checkOldQuota,
   checkOldReachability,
   checkOldStatefulSet,
   checkOldVersions,
@@ -38,6 +40,9 @@ function withData(value: string, mountPath = '/other') {
   ];
   return oldSet([], { env: [{ name: 'ETCD_DATA_DIR', value }], volumeMounts });
 }
+
+const retaining = (value: string) => ({ flags: { 'auto-compaction-retention': value } });
+const limitedTo = (memory: string) => oldSet([], { resources: { limits: { memory } } });
 
 const PRE_STOP = { lifecycle: { preStop: {} } };
 const WITH_JWT = oldSet([], {
@@ -83,23 +88,38 @@ for (const [title, change, set, expected] of [
     /data in .*wal,/,
   ],
   ['a separate WAL', {}, oldSet(['ETCD_WAL_DIR']), /would not find it/],
-  ['a quota that does not fit', { volumeSize: '2Gi' }, oldSet([]), /lower the quota .*bytes=\d+/],
+  ['the default compaction', retaining('1h'), oldSet([]), /autoCompactionRetention="" to keep/],
+  ['a compaction that the values accept', retaining('60m'), oldSet([]), /^$/],
   [
-    'a lower quota in the values',
-    { volumeSize: '2Gi', options: { quotaBackendBytes: 2 ** 29 } },
-    oldSet([]),
+    'an unchanged compaction',
+    retaining('1h'),
+    oldSet([], { args: ['--auto-compaction-retention=1h'] }),
     /^$/,
   ],
-  [
-    'a quota that the values drop',
-    {},
-    oldSet([], { env: [{ name: 'ETCD_QUOTA_BACKEND_BYTES', value: '3000000000' }] }),
-    /To keep it, set .*=3000000000/,
-  ],
+  ['a first memory limit', { hasDefaultResources: true }, oldSet([]), /resourcesPreset=none/],
+  ['a lower memory limit', { hasDefaultResources: true }, limitedTo('2Gi'), /limits.memory=2Gi/],
+  ['a higher memory limit', { hasDefaultResources: true }, limitedTo('384Mi'), /^$/],
   ['another size', { size: 5 }, oldSet([]), /replicaCount=3/],
 ] as const) {
   it(`the switch from Bitnami checks ${title}`, () => {
     assert.match(checkOldStatefulSet({ ...CHART_CONFIG, ...change }, set as AnyLiveObject) ?? '', expected);
+  });
+}
+
+const LOWERED = { volumeSize: '2Gi', options: { quotaBackendBytes: 2 ** 29 } };
+
+for (const [title, change, quota, used, expected] of [
+  ['an unchanged quota', {}, 2 ** 31, undefined, /^$/],
+  ['a quota that does not fit', { volumeSize: '2Gi' }, 2 ** 31, 1e6, /lower the quota .*bytes=\d+/],
+  ['a lower quota in the values', LOWERED, 2 ** 31, 1e6, /^$/],
+  ['a quota that the values drop', {}, 3e9, 1e6, /To keep it, set .*=3000000000/],
+  ['a database above the quota that fits', { volumeSize: '2Gi' }, 2 ** 31, 8e8, /reject all writes/],
+  ['a database near the lower quota', LOWERED, 2 ** 31, 5e8, /which has 500000000 bytes/],
+  ['a database of unknown size', LOWERED, 2 ** 31, undefined, /has not reported/],
+] as const) {
+  it(`the switch from Bitnami checks ${title}`, () => {
+    const metrics = readMetrics(`${QUOTA_METRIC} ${quota}\netcd_mvcc_db_total_size_in_bytes ${used}`);
+    assert.match(checkOldQuota({ ...CHART_CONFIG, ...change }, oldSet([]), [metrics]) ?? '', expected);
   });
 }
 

@@ -21,7 +21,11 @@ import { membershipOf } from './support/migration-steps.ts';
 import { resourcesWith } from './support/resources.ts';
 import type { Testbed } from './support/testbed.ts';
 
-const OPTIONS = { minutes: 15, skip: WITHOUT_SOURCES };
+const OPTIONS = {
+  minutes: 15,
+  lenient: 'the older charts have no NetworkPolicy and no resources',
+  skip: WITHOUT_SOURCES,
+};
 const NO_PASSWORD = { auth: { rbac: { create: false } } };
 const CHART_8: OldRelease = { chart: '8.12.0', helm: 3, values: { replicaCount: 3, ...NO_PASSWORD } };
 const CHART_9: OldRelease = { chart: '9.7.3', helm: 4, values: { replicaCount: 3 } };

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { e2eTest } from './support/e2e-test.ts';
-import { backupValues, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
+import { backupValues, FORCE, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
 import { signalContainer } from './support/signal-container.ts';
 import { openTerminal } from './support/terminal.ts';
 import type { Testbed } from './support/testbed.ts';
@@ -68,6 +68,14 @@ function testSecurity(): void {
       await release.apply({ replicaCount: 1 });
       await release.helm('rollback', release.release, '1', ...WAIT);
       assert.match(await release.etcdctl('get', 'greeting'), /hello/);
+
+      // Revision 3 has three members without TLS.
+      await release.apply({});
+      await release.helm('rollback', release.release, '3', ...WAIT);
+      await release.untilReady(3);
+      assert.match((await why(testbed)).details, /First upgrade with these values and replicaCount=1/);
+      await release.apply({ tls: {} });
+      assert.match(await release.etcdctl('get', 'greeting'), /hello/);
     },
   );
 }
@@ -92,6 +100,13 @@ function testRollbacks(): void {
     assert.equal(await release.accepts(), false);
 
     await release.apply({ logLevel: 'warn' });
+    assert.match((await why(testbed)).line, /healthy/);
+
+    await release.helm('rollback', release.release, '1', ...FORCE, ...WAIT);
+    await release.untilReady(1);
+    await assertHeld(testbed, release, /does not downgrade/);
+    assert.match(await release.etcdctl('get', 'greeting'), /hello/);
+    await release.apply({});
     assert.match((await why(testbed)).line, /healthy/);
   });
 
@@ -149,6 +164,14 @@ function testRestores(): void {
       await release.etcdctl('put', 'state', 'old');
       await release.backUp('first');
       const time = new Date().toISOString();
+
+      await release.assertRefused({ restore: { name: 'refused' }, version: '3.5.35' }, /does not downgrade/);
+      const formation = ['get', 'configmap', `${NAME}-formation`, '-o=jsonpath={.data.chartRestore}'];
+      assert.match(
+        await kubectl.must(formation),
+        /"refused"/,
+        'a request ages although its upgrade is refused',
+      );
 
       // The Job of this request cannot start, and is deleted.
       await release.etcdctl('put', 'state', 'live');

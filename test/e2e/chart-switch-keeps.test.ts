@@ -24,7 +24,7 @@ async function installOldChart(testbed: Testbed) {
   await release.helm('install', release.release, writeForeignChart(testbed, LAYOUT));
   const source = await startForeignEtcd(testbed, LAYOUT, true);
   await source.etcdctl('auth', 'disable');
-  release.change({ version: LAYOUT.version, auth: { rbac: { create: false } } });
+  release.change({ version: LAYOUT.version, autoCompactionRetention: '', auth: { rbac: { create: false } } });
   return { release, source };
 }
 
@@ -105,7 +105,10 @@ function testSwitches(): void {
       const { release, source } = await installOldChart(testbed);
       const uidOf = () => kubectl.must(['get', 'statefulset', NAME, '-o=jsonpath={.metadata.uid}']);
       const uid = await uidOf();
+      const tight = { ...SAME_SELECTOR, extraArgs: { 'quota-backend-bytes': '20000' } };
+      await release.assertRefused(tight, /lower the quota of the database, which has \d+ bytes/);
       await release.apply(SAME_SELECTOR);
+      await kubectl.must(['get', 'secret', NAME, `${NAME}-jwt-token`]);
       await failInParentHook(testbed, release);
       await release.apply({});
       await release.assertRefused({ persistence: { size: '9Gi' } }, /--cascade=orphan/);

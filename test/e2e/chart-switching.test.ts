@@ -31,6 +31,8 @@ e2eTest(
         { name: 'ETCD_ELECTION_TIMEOUT', value: '2000' },
       ],
     });
+    await release.assertRefused({}, /autoCompactionRetention=60m/);
+    release.change({ autoCompactionRetention: '60m' });
     await release.assertRefused({ auth: { rbac: { create: false } } }, /Set auth.rbac.create=true/);
     const tokens = await startTokenClient(testbed);
     const token = await tokens.logIn(NAME, ROOT_PASSWORD);

@@ -85,6 +85,20 @@ export function readMetrics(metricsText: string): ReadonlyMap<string, string> {
   return metrics;
 }
 
+export const QUOTA_METRIC = 'etcd_server_quota_backend_bytes';
+
+const REMOTE_TIMEOUT_MS = 5_000;
+
+/** Reads the metrics of a member in another Pod. Returns none if the member does not respond. */
+export async function fetchMetrics(
+  http: HttpClient,
+  clientUrl: string,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, string>> {
+  const answer = await http.send({ url: `${clientUrl}/metrics`, timeoutMs: REMOTE_TIMEOUT_MS }, signal);
+  return readMetrics(answer.kind === 'answered' ? answer.body : '');
+}
+
 function serverIdIn(metricsText: string): string {
   return /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m.exec(metricsText)?.[1] ?? '';
 }

@@ -15,6 +15,7 @@ import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
 import { createEtcd3SourceApi } from '../../adapters/etcd/etcd3-source-api.ts';
 import { createSourceClients, readSourceCredentials } from '../../adapters/etcd/etcd3-source-clients.ts';
 import { createPeerHttp } from '../../adapters/etcd/peer-http.ts';
+import { fetchMetrics, QUOTA_METRIC } from '../../adapters/etcd/startup-status-reader.ts';
 import { surveySource } from '../../adapters/etcd/survey-source.ts';
 import { lazyIssuer } from '../../adapters/pki/lazy-issuer.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
@@ -93,10 +94,7 @@ async function readQuota(
   endpoints: readonly string[],
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const metrics = await http.send({ url: `${endpoints[0]}/metrics`, timeoutMs: TIMEOUT_MS }, signal);
-  return metrics.kind === 'answered'
-    ? /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics.body)?.[1]
-    : undefined;
+  return (await fetchMetrics(http, endpoints[0] ?? '', signal)).get(QUOTA_METRIC);
 }
 
 /** Logs each connection, from which the plugin learns whether the source can reach a new Pod. */

@@ -210,7 +210,7 @@ function findOutdatedCas({ pods }: ObservedCluster): readonly ClusterProblem[] {
 
 function findHeldRollback({ set }: ReleaseSummaryInput): readonly ClusterProblem[] {
   const hold = readRollbackHold(set);
-  const message = `etcd has not followed the last rollback, and keeps running with the values of revision ${hold?.served.revision}. To end this state, upgrade with values that etcd can follow. ${hold?.message}`;
+  const message = `etcd has not followed the last rollback, and keeps running with the values of revision ${hold?.served.revision}. A Pod cannot be replaced if the rollback has deleted an object that the Pod uses. To end this state, upgrade with values that etcd can follow. ${hold?.message}`;
   return hold?.isInEffect ? [{ reason: 'RollbackHeld', message }] : [];
 }
 

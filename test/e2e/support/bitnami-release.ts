@@ -83,6 +83,8 @@ export async function installBitnami(testbed: Testbed, old: OldRelease) {
       valuesFile,
       JSON.stringify({
         version,
+        autoCompactionRetention: '',
+        resourcesPreset: 'none',
         readinessProbe: { initialDelaySeconds: 0 },
         agent: { image: { repository, tag } },
         ...values,

@@ -24,6 +24,7 @@ const POLL_MS = 500;
 
 /** The flag that rolls a failed upgrade back. */
 export const ATOMIC = IS_HELM_3 ? '--atomic' : '--rollback-on-failure';
+export const FORCE = IS_HELM_3 ? ['--force'] : ['--force-replace', '--server-side=false'];
 
 export type HelmRelease = Awaited<ReturnType<typeof openRelease>>;
 

@@ -119,6 +119,7 @@ true
 {{- $restore := empty .Values.restore.name | ternary nil .Values.restore -}}
 {{- $annotation := dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "quorate.pod" . | sha256sum | trunc 16) "claimDigest" (include "quorate.claims" . | sha256sum | trunc 16) "tlsSecret" .Values.tls.existingSecret "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "quorate.flags" . | fromJson)) -}}
 {{- if include "quorate.inheritedFields" . }}{{ $_ := set $annotation "valuesClaimDigest" $annotation.claimDigest }}{{ $_ := set $annotation "claimDigest" "inherited" }}{{ end -}}
+{{- with .Values.tls.issuerRef }}{{ $_ := set $annotation "issuer" (printf "%v/%v" (.kind | default "Issuer") .name) }}{{ end -}}
 {{- $ports := merge (dict "service" .Values.service.ports.client) .Values.containerPorts -}}
 {{- if ne (toJson $ports) (dict "client" 2379 "peer" 2380 "metrics" 2381 "service" 2379 | toJson) }}{{ $_ := set $annotation "ports" $ports }}{{ end -}}
 {{- if not .Values.persistence.enabled }}{{ $_ := set $annotation "isEphemeral" true }}{{ end -}}
@@ -136,6 +137,7 @@ true
 {{- $_ := set $config $field $value -}}
 {{- end -}}
 {{- if $isHook }}{{ $_ := set $config "immutableFields" (include "quorate.immutableFields" . | fromYaml) }}{{ end -}}
+{{- if and $isHook (not (or $values.resources $values.resourcesPreset)) }}{{ $_ := set $config "hasDefaultResources" true }}{{ end -}}
 {{- if and $isHook $values.networkPolicy.enabled }}{{ $_ := set $config "networkPolicy" (pick $values.networkPolicy "allowExternal" "allowExternalEgress") }}{{ end -}}
 {{- with include "quorate.signingKey" . }}{{ $_ := set $config "signingKey" (fromJson .) }}{{ end -}}
 {{- if or $values.commonLabels $values.commonAnnotations }}{{ $_ := set $config "commonMetadata" (dict "labels" (omit $values.commonLabels "app.kubernetes.io/instance" "app.kubernetes.io/managed-by") "annotations" $values.commonAnnotations) }}{{ end -}}
