@@ -34,7 +34,12 @@ async function afterMistake(t: TestContext, version = TRIED_ETCD_VERSIONS[0] ?? 
 
   const calls = { backUp: 0 };
   const restore = (request: Partial<RestoreKeysRequest>, deps: Partial<RestoreKeysDeps> = {}) => {
-    const own = { quotaBytes: 2 ** 30, backUp: async () => void calls.backUp++, onProgress: () => undefined };
+    const own = {
+      quotaBytes: 2 ** 30,
+      readQuota: async () => undefined,
+      backUp: async () => void calls.backUp++,
+      onProgress: () => undefined,
+    };
     return restoreKeys(
       { ...cluster, ...own, ...deps },
       file,
@@ -72,6 +77,16 @@ for (const version of TRIED_ETCD_VERSIONS) {
       [1, 1, 2, 1],
     );
     assert.deepEqual(await etcd.all(), { ...UNTOUCHED, ...CREATED, 'app/changed': 'good' });
+  });
+
+  test(`etcd ${version} keeps whole pages of new keys that have leases`, async (t) => {
+    await using etcd = await afterMistake(t, version);
+    const { ID: lease } = await etcd.client.leaseClient.leaseGrant({ TTL: 3_600 });
+    for (let index = 0; index < 200; index++) {
+      await etcd.client.put(`app/locks/${index}`).value('held').lease(lease);
+    }
+    await etcd.restore({ delete: true });
+    assert.equal(await etcd.client.getAll().prefix('app/locks/').count(), 200);
   });
 }
 
@@ -111,6 +126,7 @@ test('nothing is written without space, without a backup, or to another cluster'
   await using etcd = await afterMistake(t);
   const before = await etcd.all();
   await assert.rejects(etcd.restore({}, { quotaBytes: 100_000 }), /the quota leaves/);
+  await assert.rejects(etcd.restore({}, { readQuota: async () => 100_000 }), /the quota leaves/);
   await assert.rejects(
     etcd.restore({ delete: true }, { backUp: () => Promise.reject(new Error('no store')) }),
     /no store/,

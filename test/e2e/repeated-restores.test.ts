@@ -3,7 +3,14 @@ import assert from 'node:assert/strict';
 import { backUp, beginRestore, keysOf, put, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { base64, callEtcd } from './support/etcd-request.ts';
-import { BACKED_UP, CURRENT, createBackedUpCluster, REPLACE, resultOf } from './support/restore-steps.ts';
+import {
+  BACKED_UP,
+  CURRENT,
+  createBackedUpCluster,
+  REPLACE,
+  readRestore,
+  resultOf,
+} from './support/restore-steps.ts';
 import { TLS, withAuth } from './support/security-mode.ts';
 import { openTerminal } from './support/terminal.ts';
 import { clusterOf, type TestCluster, templateOf } from './support/test-cluster.ts';
@@ -93,5 +100,39 @@ e2eTest(
     await beginRestore(space, 'plain', newCluster('plain', {}));
     assert.equal(await resultOf(space, 'plain'), 'Failed BackupNeedsTls');
     await space.view.until('the empty cluster is deleted', () => space.view.cluster('plain') === undefined);
+  },
+);
+
+e2eTest(
+  'a restore of keys respects the running quota, and can be repeated',
+  { minutes: 10 },
+  async (testbed) => {
+    const cluster = await createBackedUpCluster(testbed, { size: 1, etcd: { quotaBackendBytes: '4Mi' } });
+    const { space } = cluster;
+    const terminal = openTerminal(testbed, testbed.folder);
+    const plugin = (words: string) => terminal.type(`kubectl etcd -n ${space.namespace} ${words}`);
+
+    await assert.rejects(plugin('restore demo --prefix= --yes'), /empty/);
+    for (const _ of ['first', 'again']) {
+      assert.match(await plugin('restore demo --prefix=shop/ --delete --yes'), /with the backup of \d{4}-/);
+      assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+    }
+
+    for (let index = 0; index < 30; index++) {
+      await put(cluster, `large/${index}`, 'x'.repeat(50_000));
+    }
+    await backUp(cluster, 'large');
+    await plugin('shell demo -- del --prefix large/');
+    await plugin('pause demo');
+    const patch = JSON.stringify({ spec: { etcd: { quotaBackendBytes: '64Mi' } } });
+    await space.kubectl.must(['patch', 'etcdcluster', 'demo', '--type=merge', '--patch', patch]);
+    const spec = { ...REPLACE, restoreType: 'Keys', backupName: 'large', keys: { prefix: 'large/' } };
+    for (const expected of [/the quota leaves/, /failed with reason .* never runs twice/]) {
+      await beginRestore(space, 'undo', spec);
+      assert.match(await resultOf(space, 'undo'), /^Failed/);
+      assert.match((await readRestore(space, 'undo')).status?.conditions?.[0]?.message ?? '', expected);
+      await space.kubectl.must(['delete', 'etcdrestore', 'undo']);
+    }
+    assert.deepEqual(await keysOf(cluster, 'large/'), {});
   },
 );

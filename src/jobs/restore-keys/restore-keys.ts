@@ -19,13 +19,16 @@ import {
   findMember,
   NoMemberError,
   queryVoters,
+  urlOf,
 } from '../backup/query-snapshot-candidates.ts';
 import { type KeyState, type Keys, type PlannedWrite, planKeyWrites } from './plan-key-writes.ts';
 
 export type RestoreKeysDeps = FindMemberDeps & {
   readonly keys: ClientKeysApi;
   readonly clientUrls: readonly string[];
+  /** The desired quota. Until a rollout has ended, `readQuota` can return a lower one for a member. */
   readonly quotaBytes: number;
+  readonly readQuota: (clientUrl: string) => Promise<number | undefined>;
   /** Called once before the first write, if keys will be overwritten or deleted. */
   readonly backUp: () => Promise<void>;
   readonly onProgress: (message: string) => void;
@@ -63,7 +66,7 @@ export async function restoreKeys(
   const cluster = new LiveCluster(deps, request.clusterId, signal);
   deps.onProgress('Comparing the keys of the backup with those of the cluster.');
   const stored = await readStoredKeys(file, prefix, signal);
-  const { live, revision } = await readLiveKeys(cluster, prefix, stored, request.unchangedSince);
+  const { live, revision } = await readLiveKeys(cluster, prefix, request.unchangedSince);
   const { writes, result } = planKeyWrites(stored, live, request, revision);
 
   await checkSpace(deps, stored, writes, signal);
@@ -82,7 +85,7 @@ export async function restoreKeys(
     const outcome = await cluster.call((url) => deps.keys.write(url, write, signal));
     if (outcome === 'no-space') {
       throw new KeysRefusedError(
-        `the database became full after ${finished} of ${writes.size} writes; ${FREE_SPACE}`,
+        `the database became full after at least ${finished} of ${writes.size} writes; ${FREE_SPACE}`,
       );
     }
     if (outcome === 'done') {
@@ -195,7 +198,6 @@ async function readStoredKeys(file: string, prefix: Buffer, signal: AbortSignal)
 async function readLiveKeys(
   cluster: LiveCluster,
   prefix: Buffer,
-  stored: Keys,
   unchangedSince: number | undefined,
 ): Promise<{ readonly live: Keys; readonly revision: number }> {
   // A prefix is UTF-8, so its last byte is not 0xff.
@@ -208,7 +210,7 @@ async function readLiveKeys(
   };
   const after = (key: Buffer = prefix): Buffer => Buffer.concat([key, Buffer.of(0)]);
 
-  // Only the values of keys that the backup has are compared.
+  // etcd 3.7 omits the leases if it lists only keys, so even new keys are read in full.
   const withValues = async (listed: readonly LiveKey[]): Promise<readonly LiveKey[]> => {
     const range = {
       start: listed[0]?.key ?? prefix,
@@ -216,7 +218,7 @@ async function readLiveKeys(
       limit: 0,
       isKeysOnly: false,
     };
-    return listed.some(({ key }) => stored.has(key.toString('latin1'))) ? (await read(range)).keys : listed;
+    return (await read(range)).keys;
   };
 
   const latest = (await read({ start: prefix, end: after(), limit: 1, isKeysOnly: true })).revision;
@@ -264,9 +266,14 @@ async function checkSpace(
     (sum, key) => sum + (stored.get(key)?.bytes ?? key.length + REVISION_BYTES),
     0,
   );
-  const left = deps.quotaBytes - Math.max(0, ...statuses.map(({ dbSizeBytes }) => dbSizeBytes));
+  const quotas = await Promise.all(candidates.map(({ member }) => deps.readQuota(urlOf(member))));
+  const quota = Math.min(deps.quotaBytes, ...quotas.filter((each) => each !== undefined));
+  const left = quota - Math.max(0, ...statuses.map(({ dbSizeBytes }) => dbSizeBytes));
   if (bytes * SPACE_FACTOR > left) {
-    const [needed, free] = [bytes * SPACE_FACTOR, Math.max(0, left)].map((each) => Math.ceil(each / 2 ** 20));
+    const [needed, free] = [
+      Math.ceil((bytes * SPACE_FACTOR) / 2 ** 20),
+      Math.floor(Math.max(0, left) / 2 ** 20),
+    ];
     throw new KeysRefusedError(
       `the keys need up to ${needed} MiB, but the quota leaves ${free} MiB, and nothing was written; ${FREE_SPACE}`,
     );

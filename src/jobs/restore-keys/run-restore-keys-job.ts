@@ -2,6 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { databaseOf } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
+import { fetchMetrics, QUOTA_METRIC } from '../../adapters/etcd/startup-status-reader.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
@@ -16,8 +17,9 @@ import {
   RESTORE_KEYS_VARIABLE,
   type RestoreKeysRequest,
 } from '../../resources/restore/restore-keys-request.ts';
+import { createHttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { connectToEtcdCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
+import { connectToEtcdCluster, readAgentIdentity } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { errorReportOf } from '../job-runtime/job-errors.ts';
 import { type JobEnvironment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
 import { prepareCopy } from '../restore/prepare-data-to-serve.ts';
@@ -95,7 +97,7 @@ export async function restoreKeysFromStore(
     target: { ...config.target, bumpsRevision: false },
     snapshot: rules && { skipsHashCheck: rules.skipsHashCheck, bytesMax: rules.bytesMax },
   };
-  const { dataDirectory, revision, remarks } = await prepareCopy(
+  const { dataDirectory, revision, remarks, manifest } = await prepareCopy(
     source,
     token,
     undefined,
@@ -107,14 +109,23 @@ export async function restoreKeysFromStore(
   await using _ = { [Symbol.asyncDispose]: () => rm(dataDirectory, { recursive: true, force: true }) };
 
   using cluster = await connectToEtcdCluster({ cluster: { name }, backup: config.restore, members });
+  const identity = members.clientScheme === 'https' ? await readAgentIdentity('client') : undefined;
+  const http = createHttpClient({ identity: () => identity });
+  await using _http = { [Symbol.asyncDispose]: () => http.close() };
+  const readQuota = async (clientUrl: string): Promise<number | undefined> =>
+    Number((await fetchMetrics(http, clientUrl, signal)).get(QUOTA_METRIC)) || undefined;
+
   const keys = await restoreKeys(
-    { ...cluster, ...effects, quotaBytes },
+    { ...cluster, ...effects, quotaBytes, readQuota },
     databaseOf(dataDirectory),
     request,
     signal,
   );
   const message = [
-    `The keys were compared with revision ${revision} from the backup store.`,
+    // Without continuous backup, a requested time selects a snapshot that can be much older.
+    manifest?.etcd.revision === revision
+      ? `The keys were compared with the backup of ${manifest.takenAt} (revision ${revision}), so every write since then counts as a difference.`
+      : `The keys were compared with revision ${revision} from the backup store.`,
     ...remarks,
     describeKeysResult(keys, request.dryRun),
   ];

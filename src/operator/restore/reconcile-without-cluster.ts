@@ -11,7 +11,7 @@ import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { findBackup } from './gather-state-machine-input.ts';
 import { prepareNewCluster } from './prepare-new-cluster.ts';
-import { reconcileKeysRestore } from './restore-keys.ts';
+import { reconcileKeysRestore, recordKeysRestore } from './restore-keys.ts';
 import { nameConflictOf, requestOf } from './restore-request.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
 import { reportRestore } from './write-finalizer-and-status.ts';
@@ -35,6 +35,7 @@ export async function reconcileWithoutRecord(
     const desired = isFinished(restore)
       ? undefined
       : await statusWithoutRecord(deps, restore, target, signal);
+    await recordKeysRestore(deps, restore, signal);
     await reportRestore(deps, restore, desired, removable, signal);
   }
 }

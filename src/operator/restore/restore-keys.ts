@@ -14,7 +14,7 @@ import {
 } from '../../model/restore-progress-record.ts';
 import { CONFIG_MAP } from '../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
-import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import { KEYS_FINISHED } from '../../resources/restore/restore-keys-request.ts';
 import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../backup/safety-backup-status.ts';
@@ -41,7 +41,6 @@ export async function reconcileKeysRestore(
   const { namespace, uid, spec, status } = restore;
   const observed = deps.observe(`${namespace}/${spec.clusterName}`);
   if (status.job?.reason === KEYS_FINISHED) {
-    await recordCompletion(deps, restore, signal);
     return { phase: 'Completed', reason: spec.dryRun ? 'DryRun' : 'Completed', message: status.job.message };
   }
 
@@ -96,14 +95,17 @@ function findEarlierRun(
   return record?.history.find((each) => each.name === name && each.specDigest === specDigest);
 }
 
-/** If a tool re-created the object without its status, a second run would bring back keys that were deleted on purpose. */
-async function recordCompletion(
+/**
+ * Records a finished restore of keys, before its finalizer is removed. If a tool re-created the object without its status,
+ * a second run would bring back keys that were deleted on purpose.
+ */
+export async function recordKeysRestore(
   deps: RestoreDeps,
   restore: CachedRestore,
   signal: AbortSignal,
 ): Promise<void> {
-  const { namespace, spec } = restore;
-  if (spec.dryRun) {
+  const { namespace, spec, status } = restore;
+  if (spec.keys === undefined || spec.dryRun || !isFinished(restore)) {
     return;
   }
   const place = { namespace, name: objectNamesOf(spec.clusterName).formation };
@@ -113,16 +115,23 @@ async function recordCompletion(
     return;
   }
 
-  const result = { reason: 'Completed', message: 'The keys were restored.' };
+  const outcome = status.phase === 'Completed' ? 'Completed' : 'Failed';
+  const result = {
+    reason: status.conditions?.[0]?.reason ?? outcome,
+    message: 'The restore of keys has ended.',
+  };
   const entry = finishedEntry(
     requestOf(restore, undefined),
-    'Completed',
+    outcome,
     result,
     Date.parse(deps.clock.timestamp()),
   );
   const restores = withFinished(stored.restores ?? emptyRestoreRecord(stored), entry);
   const data = { ...live.data, [RESTORES_KEY]: formatRestoreRecord(restores) };
-  valueOrRetry('the formation ConfigMap', await deps.records.update(CONFIG_MAP, { ...live, data }, signal));
+  const written = await deps.records.update(CONFIG_MAP, { ...live, data }, signal);
+  if (valueOrRetry('the formation ConfigMap', written) === undefined) {
+    throw new Error('another client has changed the formation ConfigMap');
+  }
 }
 
 function findObstacle({ name, record, statefulSet }: ClusterObservation): Objection | undefined {

@@ -1,5 +1,6 @@
 /** Builds the result of `kubectl etcd why`. */
 
+import { findConcentration } from '../../cluster/members/member-nodes.ts';
 import {
   type Cause,
   findCause,
@@ -46,7 +47,8 @@ export function explain(
       cause: summarizeSymptom(problem, problem.member ?? name),
       remedy: suggestCommand(problem, { ...observation, programs }),
     })),
-    otherwise: member === undefined ? describeCluster(observation) : describeMember(observation, member),
+    otherwise:
+      member === undefined ? describeCluster(observation, programs) : describeMember(observation, member),
     timeline: timelineOf(observation, member),
     unseen: observation.unseen,
   };
@@ -64,8 +66,8 @@ function describeMember({ cluster, pods = [] }: Observation, member: string): st
   return `${member} is not ready yet, while ${cluster.metadata.name} is ${activity}. ${message}`.trim();
 }
 
-function describeCluster(observation: Observation): string {
-  const { cluster, pods = [] } = observation;
+function describeCluster(observation: Observation, { program }: CommandPrefixes): string {
+  const { cluster, pods = [], nodes = [] } = observation;
   const { name } = cluster.metadata;
   const progress = trueCondition(cluster, 'Progressing');
   const activity = activityOf(cluster);
@@ -79,7 +81,11 @@ function describeCluster(observation: Observation): string {
     return `The status of ${name} reports no problem, but may be outdated: neither a member nor the operator's Lease could confirm that the status is current.`;
   }
   const serving = pods.filter(({ ready }) => ready).length;
-  return `${name} is healthy: ${serving} of ${cluster.spec.size ?? serving} members are serving.`;
+  const crowded = findConcentration(pods, nodes);
+  const advice = crowded
+    ? `\n${crowded.message} Next: ${program} replace ${name} ${crowded.member.name}`
+    : '';
+  return `${name} is healthy: ${serving} of ${cluster.spec.size ?? serving} members are serving.${advice}`;
 }
 
 export type ProblemGroup = {

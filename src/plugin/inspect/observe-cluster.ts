@@ -107,13 +107,14 @@ export async function observeCluster(
   };
 }
 
-/** A large Kubernetes cluster has many Nodes, so they are read only if a member is not ready. */
+/** A large Kubernetes cluster has many Nodes, so they are read only if a member is not ready, or shares its node. */
 async function observeNodes(
   context: CommandContext,
   { pods }: InspectedCluster,
   claims: readonly ObservedClaim[],
 ): Promise<Pick<Observation, 'pods' | 'claims' | 'nodes'>> {
-  const nodes = pods?.some(({ ready }) => !ready) ? await listNodes(context) : undefined;
+  const isShared = new Set(pods?.map(({ nodeName }) => nodeName)).size < (pods?.length ?? 0);
+  const nodes = isShared || pods?.some(({ ready }) => !ready) ? await listNodes(context) : undefined;
   return {
     claims,
     nodes,

@@ -72,8 +72,26 @@ export function chooseSource(
   value: string | undefined,
   hint: string,
 ): ChosenSource {
+  if (value === undefined) {
+    // Such a backup has the data that an earlier restore was meant to replace.
+    const safety = backups.filter(
+      ({ precedes, spec }) => precedes === 'Restore' && spec.clusterName === cluster,
+    );
+    const newest = findTemplateBackup(safety)?.name;
+    const suffix = newest
+      ? ` except from before a restore. To undo that restore, add --backup ${newest}.`
+      : hint;
+    return {
+      backup: chooseBackup(
+        backups.filter((each) => !safety.includes(each)),
+        cluster,
+        undefined,
+        suffix,
+      ),
+    };
+  }
   // The name of a Kubernetes object cannot contain a slash.
-  if (value?.includes('/') !== true) {
+  if (!value.includes('/')) {
     return { backup: chooseBackup(backups, cluster, value, hint) };
   }
   const stored = backups.filter(({ status }) => status.storagePath !== undefined);

@@ -112,6 +112,10 @@ e2eTest(
         `the status says how to move ${member}`,
         () => pattern.exec(messageIfTrue(cluster, 'QuorumConcentrated') ?? '')?.[1],
       );
+      assert.match(
+        await runCommands(testbed, 'kubectl etcd why demo'),
+        new RegExp(`replace demo ${member}$`, 'm'),
+      );
       await runCommands(testbed, `${command} --yes`);
       await view.until(
         `${member} has moved`,

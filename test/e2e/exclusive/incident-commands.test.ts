@@ -227,6 +227,8 @@ e2eTest(
     await release.backUp('first');
     await assertUsage(testbed, NAME);
     await undoDeletion(testbed, NAME, api, []);
+    const logs = ['logs', '--selector=app.kubernetes.io/name=etcd-restore-keys', '--container=job'];
+    assert.match(await space.kubectl.must(logs), /backup stored/);
     const { commands } = await pluginOf(testbed).json('usage', NAME);
     for (const command of [commands.compact, commands.defragment]) {
       await pluginOf(testbed).must(...command.split(' ').slice(2));

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildManualBackup, findTemplateBackup } from '../../../src/plugin/operations/choose-backup.ts';
+import {
+  buildManualBackup,
+  chooseSource,
+  findTemplateBackup,
+} from '../../../src/plugin/operations/choose-backup.ts';
 import { podSettingsOf } from '../../../src/resources/backup/pod-cloud-identity.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 
@@ -42,6 +46,17 @@ test('a manual backup uses the store of the schedule, or else of the latest back
     local: { claimName: 'nightly' },
     compression: true,
   });
+});
+
+test('a restore selects the safety backup of an earlier restore only by name', () => {
+  const good = aBackup('good', {}, { completionTime: '2026-01-01T00:00:00Z' });
+  const safety = {
+    ...aBackup('safety', {}, { completionTime: '2026-02-01T00:00:00Z' }),
+    precedes: 'Restore',
+  };
+  assert.equal(chooseSource([good, safety], 'demo', undefined, '').backup, good);
+  assert.equal(chooseSource([good, safety], 'demo', 'safety', '').backup, safety);
+  assert.throws(() => chooseSource([safety], 'demo', undefined, ''), /--backup safety/);
 });
 
 test('the record of a run provides neither a default store nor Pod settings', () => {

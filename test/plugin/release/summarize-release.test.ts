@@ -63,6 +63,34 @@ describe('a release of the etcd chart', () => {
     assert.equal(clusterReportOf(aRelease(pod), NOW_MS).ready, 0);
   });
 
+  it('names a member that has not loaded its renewed CA', () => {
+    const notAfter = new Date(NOW_MS + 30 * 86_400_000).toISOString();
+    const peer = {
+      side: 'peer',
+      notAfter,
+      certificate: '',
+      authorities: 'new',
+      loadedAuthorities: 'old',
+    } as const;
+    assert.match(
+      why({ answer: { status: { ...STATUS, certificates: [peer] } } }),
+      /not loaded the renewed CA on demo-0/,
+    );
+  });
+
+  it('is told how to move a member off a node that has a quorum', () => {
+    const pods = [0, 1, 2].map((ordinal) => ({ ...anInspectedPod(ordinal), nodeName: 'one' }));
+    const nodes = ['one', 'two'].map((name) => ({ name, labels: {}, taints: [] }));
+    const observation = { ...anExamination({}), ...aRelease(), pods, nodes, replicas: 3, operators: [] };
+    const { otherwise } = explain(observation, undefined, { program: 'kubectl etcd', kubectl: 'kubectl' });
+    assert.match(otherwise, /on the node one.*Next: kubectl etcd replace demo demo-2$/);
+  });
+
+  it('says how to continue after its setup Job has failed', () => {
+    const job = { name: 'demo-setup-abcdef', state: 'failed', detail: 'DeadlineExceeded' } as const;
+    assert.match(aRelease({}, { jobs: [job] }).cluster.status?.message ?? '', /upgrade again/);
+  });
+
   it('gets no advice that needs an EtcdCluster', () => {
     const problem = { reason: 'ErrImagePull', container: 'etcd', message: 'container etcd: not found' };
     const texts = [
