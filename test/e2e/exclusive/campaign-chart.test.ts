@@ -18,7 +18,7 @@ testCampaigns('a campaign of random Helm operations keeps every invariant', {
     const fixed = { fullnameOverride: 'demo', backup: await backupValues(shared), resources, image: {} };
 
     return async (own, target, { values, steps }) => {
-      const testbed = { ...own, folder: join(own.folder, own.space.namespace) };
+      const testbed = { ...own, folder: join(own.folder, `${own.space.namespace}-helm`) };
       mkdirSync(testbed.folder);
       await applyS3Credentials(testbed.space);
       return new ChartRun(testbed, await openRelease(testbed), target, withFields(fixed, values), steps);
