@@ -39,7 +39,8 @@ export function withFields(spec: AnyModel, fields: Fields): AnyModel {
     (parent, [path, value]) => withValue(parent, path.split('.'), value),
     spec,
   );
-  return next.image === undefined ? next : { ...next, image: `${REPOSITORY}:${next.version}` };
+  // In the values of the chart, `image` is a map without a version.
+  return typeof next.image === 'string' ? { ...next, image: `${REPOSITORY}:${next.version}` } : next;
 }
 
 function withValue(parent: AnyModel, [name = '', ...rest]: readonly string[], value: unknown): AnyModel {
