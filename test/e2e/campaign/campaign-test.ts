@@ -19,6 +19,8 @@ type Run = { readonly operations: number; run(): Promise<void> };
 
 type Options<C> = {
   readonly draw: (seed: number) => C;
+  /** The name of the StatefulSet. */
+  readonly cluster: string;
   /** The directory in `test/campaign` whose campaigns run if there is no seed. */
   readonly saved: string;
   /** The command that replays a file. */
@@ -73,13 +75,13 @@ export function testCampaigns<C extends Steps>(title: string, options: Options<C
 
 async function runOne(
   testbed: Testbed,
-  { name, campaign, command }: { readonly name: string; readonly campaign: Steps; readonly command: string },
+  { name, campaign, command, cluster }: Record<'name' | 'command' | 'cluster', string> & { campaign: Steps },
   open: (target: KubeTarget) => Promise<Run>,
 ): Promise<Result> {
   const { space, spaces } = testbed;
   const file = join(testbed.facts.artefacts, name);
   const log = (line: string): void => appendFileSync(`${file}.log`, `${new Date().toISOString()} ${line}\n`);
-  const target = new KubeTarget(testbed, space, spaces[spaces.indexOf(space) + 1] ?? assert.fail(), log);
+  const target = new KubeTarget(testbed, cluster, spaces[spaces.indexOf(space) + 1] ?? assert.fail(), log);
   const run = await open(target);
   const stop = new AbortController();
   const clients = target.clients.run(campaign.seed, stop.signal);

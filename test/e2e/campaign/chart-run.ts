@@ -10,7 +10,7 @@ import { type Excuses, isDeleting, Monitor } from '../../campaign/monitor.ts';
 import { type Check, describeSnapshot, Finding, type Snapshot, versionOf } from '../../campaign/target.ts';
 import type { AnyModel } from '../../support/any-object.ts';
 import { FAILING_HOOK, parentChartOf } from '../support/chart-steps.ts';
-import { ATOMIC, type HelmRelease } from '../support/helm-release.ts';
+import { ATOMIC, type HelmRelease, NAME } from '../support/helm-release.ts';
 import { openTerminal } from '../support/terminal.ts';
 import type { Testbed } from '../support/testbed.ts';
 import { checkWrites } from './check-writes.ts';
@@ -182,7 +182,7 @@ export class ChartRun {
 
   async #backUp(): Promise<boolean> {
     const [startMs, job] = [Date.now(), `backup-${Date.now()}`];
-    await this.#kubectl('create', 'job', job, '--from=cronjob/demo-backup');
+    await this.#kubectl('create', 'job', job, `--from=cronjob/${NAME}-backup`);
     const waited = ['wait', `job/${job}`, '--for=condition=Complete', '--timeout=45s'];
     const { code } = await this.#during(this.#testbed.space.kubectl.run(waited));
     await this.#kubectl('delete', 'job', job, '--wait=false');
@@ -298,7 +298,7 @@ export class ChartRun {
   async #why(): Promise<string> {
     const { folder, space } = this.#testbed;
     const terminal = openTerminal(this.#testbed, folder);
-    const { line, details } = await this.#during(terminal.why(space.namespace, 'demo'));
+    const { line, details } = await this.#during(terminal.why(space.namespace, NAME));
     return `${line}${details}`;
   }
 
@@ -308,7 +308,7 @@ export class ChartRun {
 
   async #readRestores(): Promise<AnyModel> {
     const { access, space, signal } = this.#testbed;
-    const name = { namespace: space.namespace, name: 'demo-formation' };
+    const name = { namespace: space.namespace, name: `${NAME}-formation` };
     const read: AnyModel = await access.reader.read(CONFIG_MAP, name, signal);
     return JSON.parse(read.value?.data?.restores ?? '{}');
   }

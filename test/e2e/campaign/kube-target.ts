@@ -24,7 +24,6 @@ import { checkWrites } from './check-writes.ts';
 import { injectFault, platform } from './inject-fault.ts';
 import { PluginCommands } from './plugin-commands.ts';
 
-const NAME = 'demo';
 const PROBE_MS_MAX = 1_500;
 const LIST_EVERY_MS = 4_000;
 /** A recovery may lose what only the lost members had, which is less than the writes of this time. */
@@ -34,6 +33,7 @@ export class KubeTarget implements Target {
   readonly clients = new CampaignClients();
   readonly commands: PluginCommands;
   readonly log: (line: string) => void;
+  readonly #name: string;
   readonly #testbed: Testbed;
   readonly #space: TestNamespace;
   /** A namespace without Pods, for the objects of a new cluster. */
@@ -45,13 +45,16 @@ export class KubeTarget implements Target {
   /** When each backup was requested. The empty name stands for the last loss of the quorum. */
   readonly #requestedMs = new Map<string, number[]>();
 
-  constructor(testbed: Testbed, space: TestNamespace, twin: TestNamespace, log: (line: string) => void) {
+  constructor(testbed: Testbed, cluster: string, twin: TestNamespace, log: (line: string) => void) {
+    const { space } = testbed;
+    this.#name = cluster;
     this.#testbed = testbed;
     this.#space = { ...space, kubectl: retrying(space.kubectl, testbed.signal) };
     this.#twin = { ...twin, kubectl: retrying(twin.kubectl, testbed.signal) };
     this.log = log;
     this.commands = new PluginCommands({
       namespace: space.namespace,
+      cluster,
       clients: this.clients,
       log,
       signal: testbed.signal,
@@ -83,7 +86,7 @@ export class KubeTarget implements Target {
       [...this.#watched].flatMap(([key, object]) => (key.startsWith(`${kind}/`) ? object : []));
     const [[cluster], [statefulSet]] = [all(ETCD_CLUSTER), all(STATEFUL_SET)];
     const claims = all(CLAIM).filter(({ metadata }) => metadata.name.startsWith('data-'));
-    const pods = all(POD).filter(({ metadata }) => /^demo-\d$/.test(metadata.name));
+    const pods = all(POD).filter(({ metadata }) => metadata.name.replace(/-\d$/, '') === this.#name);
     const members = await Promise.all(
       pods.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name)).map(probe),
     );
@@ -92,7 +95,7 @@ export class KubeTarget implements Target {
       await Promise.all([this.#list(), this.#expandVolumes(claims)]);
     }
     const secrets = this.#listed.get(SECRET) ?? [];
-    const published = secrets.find(({ metadata }) => metadata.name === `${NAME}-connection`);
+    const published = secrets.find(({ metadata }) => metadata.name === `${this.#name}-connection`);
     const entries = Object.entries<string>(published?.data ?? {}).map(([key, text]) => [key, atob(text)]);
     const addresses = members.flatMap(({ pod, serves }) => (serves ? pod.status.podIP : []));
     this.clients.update(Object.fromEntries(entries), addresses);
@@ -127,33 +130,33 @@ export class KubeTarget implements Target {
     }
     await view.until(
       'the edit is observed',
-      () => (view.cluster(NAME)?.metadata.generation ?? 0) >= Number(stdout),
+      () => (view.cluster(this.#name)?.metadata.generation ?? 0) >= Number(stdout),
     );
     return true;
   }
 
   async backUp(name: string, schedule?: string): Promise<void> {
     this.#requestedMs.set(name, [Date.now()]);
-    await applyBackup(clusterOf(this.#testbed, this.#space, NAME), name, { schedule });
+    await applyBackup(clusterOf(this.#testbed, this.#space, this.#name), name, { schedule });
     await this.#list();
   }
 
   async restore(name: string, backupName: string): Promise<void> {
-    await beginRestore(this.#space, name, { clusterName: NAME, backupName, restoreType: 'Replace' });
+    await beginRestore(this.#space, name, { clusterName: this.#name, backupName, restoreType: 'Replace' });
     await this.#list();
   }
 
   async perform(kind: 'changePassword' | 'rotateCa'): Promise<boolean> {
     const request = `etcd.etcd.io/rotate-authority=${Date.now()}`;
     await (kind === 'rotateCa'
-      ? this.#space.kubectl.must(['annotate', '--overwrite', 'etcdcluster', NAME, request])
+      ? this.#space.kubectl.must(['annotate', '--overwrite', 'etcdcluster', this.#name, request])
       : this.#applySecret(PASSWORD_SECRET, 'password'));
     return true;
   }
 
   start(command: Command, members: readonly Member[]): Promise<boolean> {
     return this.commands.start(command, members, async (name) => {
-      await backUp(clusterOf(this.#testbed, this.#space, NAME), name);
+      await backUp(clusterOf(this.#testbed, this.#space, this.#name), name);
       return [`--backup=${name}`];
     });
   }
@@ -205,7 +208,7 @@ export class KubeTarget implements Target {
     });
     await this.#twin.view.until(
       'the new cluster has its objects',
-      () => this.#twin.view.cluster(NAME)?.status && this.#twin.view.statefulSet(NAME),
+      () => this.#twin.view.cluster(this.#name)?.status && this.#twin.view.statefulSet(this.#name),
     );
     await this.eventually(async () =>
       compareObjects(await objectsIn(this.#space), await objectsIn(this.#twin)),
@@ -238,7 +241,7 @@ export class KubeTarget implements Target {
     await kubectl.run([
       'patch',
       'etcd',
-      NAME,
+      this.#name,
       '--type=merge',
       '--patch={"spec":{"backupBeforeDelete":null}}',
     ]);

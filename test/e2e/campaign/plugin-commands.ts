@@ -13,6 +13,7 @@ const REFUSALS = /restored or re-created|being created or restored|API server|no
 
 type Deps = {
   readonly namespace: string;
+  readonly cluster: string;
   readonly clients: CampaignClients;
   readonly log: (line: string) => void;
   readonly signal: AbortSignal;
@@ -36,8 +37,12 @@ export class PluginCommands {
     if (command.kind === 'replace') {
       // The monitor checks that the deletion keeps the quorum, and the round ends only when the replacement serves.
       const member = members[command.member % members.length]?.pod.metadata.name ?? 'none';
-      return (await this.#run(['replace', 'demo', member, '--yes'], /Waiting for the old Pod|^demo-\d: /m))
-        .isCut;
+      return (
+        await this.#run(
+          ['replace', this.#deps.cluster, member, '--yes'],
+          /Waiting for the old Pod|^\S+-\d: /m,
+        )
+      ).isCut;
     }
     if (this.#undoing !== undefined) {
       return false;
@@ -70,7 +75,13 @@ export class PluginCommands {
       return undefined;
     }
 
-    const { code, output } = await this.#run(['restore', 'demo', `--prefix=${prefix}`, '--yes', ...flags]);
+    const { code, output } = await this.#run([
+      'restore',
+      this.#deps.cluster,
+      `--prefix=${prefix}`,
+      '--yes',
+      ...flags,
+    ]);
     const found = await clients.readAll(prefix).catch(() => undefined);
     const isRight =
       code === 0 ? found?.clusterId !== clusterId || found.keys.size === KEYS : REFUSALS.test(output);

@@ -6,16 +6,17 @@ import { withFields } from '../../campaign/commits.ts';
 import { drawChartCampaign } from '../../campaign/draw-chart-campaign.ts';
 import { testCampaigns } from '../campaign/campaign-test.ts';
 import { ChartRun } from '../campaign/chart-run.ts';
-import { backupValues, openRelease } from '../support/helm-release.ts';
+import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
+import { resourcesWith } from '../support/resources.ts';
 import { applyS3Credentials } from '../support/s3-store.ts';
 
 testCampaigns('a campaign of random Helm operations keeps every invariant', {
   draw: drawChartCampaign,
+  cluster: NAME,
   saved: 'saved-chart',
   command: 'make campaign-chart',
   prepare: async (shared) => {
-    const resources = { requests: { cpu: '100m' } };
-    const fixed = { fullnameOverride: 'demo', backup: await backupValues(shared), resources, image: {} };
+    const fixed = { backup: await backupValues(shared), resources: resourcesWith({}), image: {} };
 
     return async (own, target, { values, steps }) => {
       const testbed = { ...own, folder: join(own.folder, `${own.space.namespace}-helm`) };

@@ -19,6 +19,7 @@ const CLASSES = [
 
 testCampaigns('a campaign of random operations keeps every invariant', {
   draw: drawCampaign,
+  cluster: 'demo',
   saved: 'saved',
   command: 'make campaign',
   prepare: async ({ kubectl }, cleanUp) => {
