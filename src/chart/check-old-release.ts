@@ -186,8 +186,10 @@ export function checkOldReachability(
     return undefined;
   }
   const { client } = portsOf(config);
-  const { metadata, spec } = set.spec?.template ?? {};
-  const pod = { namespace, labels: metadata?.labels ?? {}, portNames: { client } };
+  const pod = { namespace, labels: set.spec?.template.metadata?.labels ?? {}, portNames: { client } };
+  if (!policies.some((policy) => isolates(policy, 'Ingress', pod))) {
+    return 'No NetworkPolicy selects the old members. The policy of this chart would close the ports of sidecars, and could open the client port that a policy of Cilium or Calico restricts. Set networkPolicy.enabled=false. You can enable the policy after the switch.';
+  }
   const isOpen = (
     among: readonly NetworkPolicy[],
     connection: Parameters<typeof evaluateTraffic>[1],
@@ -207,13 +209,8 @@ export function checkOldReachability(
     const willBeOpen = networkPolicy[value] || (isolating.length > 0 && isOpen(isolating, connection));
     return wasOpen === willBeOpen ? [] : `networkPolicy.${value}=${wasOpen}`;
   });
-  if (values.length > 0) {
-    return `The NetworkPolicy of this chart would change which connections are allowed. Set ${values.join(' and ')}. You can change that after the switch.`;
-  }
-
-  const sidecar = spec?.containers.find((each) => each.name !== ETCD_CONTAINER && each.ports?.length);
-  return sidecar !== undefined && !policies.some((policy) => isolates(policy, 'Ingress', pod))
-    ? `The NetworkPolicy of this chart would close the ports of the container ${sidecar.name}. Set networkPolicy.enabled=false. You can enable the policy after the switch, with those ports in networkPolicy.extraIngress.`
+  return values.length > 0
+    ? `The NetworkPolicy of this chart would change which connections are allowed. Set ${values.join(' and ')}. You can change that after the switch.`
     : undefined;
 }
 

@@ -57,6 +57,8 @@ const configSchema = v.object({
   networkPolicy: v.exactOptional(v.object({ allowExternal: v.boolean(), allowExternalEgress: v.boolean() })),
   /** Set only in the hook, if the values leave the resources of etcd to the chart. */
   hasDefaultResources: v.exactOptional(v.boolean()),
+  /** The template of the members' Pods. Set only in the hook and the setup Job. */
+  podTemplate: v.exactOptional(v.looseObject({})),
   /** The immutable fields of the StatefulSet. Set only in the hook. */
   immutableFields: v.exactOptional(
     v.looseObject({ selector: v.looseObject({ matchLabels: v.record(text, text) }) }),

@@ -206,7 +206,10 @@ export async function endHold(
     return false;
   }
   const { [HOLD_ANNOTATION]: _, ...annotations } = liveSet.metadata.annotations ?? {};
-  await changeSet(context, liveSet, { updateStrategy: { type: 'RollingUpdate' } }, signal, annotations);
+  // Helm removes only the fields that it has applied, and not those of a template that was put back.
+  const template = hold.template && context.config.podTemplate;
+  const fields = { ...(template && { template }), updateStrategy: { type: 'RollingUpdate' } };
+  await changeSet(context, liveSet, fields, signal, annotations);
   return true;
 }
 

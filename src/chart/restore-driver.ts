@@ -140,7 +140,9 @@ export class RestoreDriver {
       nowMs: observed.nowMs,
       stored: { ...stored, restores: stored.restores ?? NO_RESTORES },
       requests:
-        restore === null ? [] : [requestOf(restore, observed.record.kind === 'absent', this.#createdAtMs)],
+        restore === null
+          ? []
+          : [requestOf(restore, observed.record.kind === 'absent', this.#createdAtMs, observed.nowMs)],
       // The leader's agent sets up authentication after the restore.
       cluster: {
         ...clusterStateForRestore(observed),

@@ -24,7 +24,12 @@ function identityOf({ name, path, time, history, survivor }: RestoreValues): Ide
   return { name, uid: `chart/${name}`, specDigest: hash.digest('hex').slice(0, 16) };
 }
 
-export function requestOf(values: RestoreValues, isNew: boolean, createdAtMs: number): RestoreRequest {
+export function requestOf(
+  values: RestoreValues,
+  isNew: boolean,
+  createdAtMs: number,
+  nowMs: number,
+): RestoreRequest {
   const { survivor } = values;
   const fromBackup = isNew ? 'New' : 'Replace';
   return {
@@ -35,11 +40,22 @@ export function requestOf(values: RestoreValues, isNew: boolean, createdAtMs: nu
     ...(survivor === ''
       ? { kind: fromBackup, requiresQuorumLoss: false }
       : { kind: 'Survivor', survivor, requiresQuorumLoss: true }),
-    defect:
-      isNew && survivor !== ''
-        ? { reason: 'NoSurvivor', message: 'All volumes are empty, so no member has survived.' }
-        : undefined,
+    defect: defectOf(values, isNew, nowMs),
   };
+}
+
+function defectOf(
+  { survivor, notAfter }: RestoreValues,
+  isNew: boolean,
+  nowMs: number,
+): RestoreRequest['defect'] {
+  if (notAfter && !(nowMs <= Date.parse(notAfter))) {
+    const message = `The request has expired, because restore.notAfter is ${notAfter}. Nothing was restored. Another request needs a later time.`;
+    return { reason: 'Cancelled', message };
+  }
+  return isNew && survivor !== ''
+    ? { reason: 'NoSurvivor', message: 'All volumes are empty, so no member has survived.' }
+    : undefined;
 }
 
 /** Returns the running or finished restore with this name. */

@@ -134,8 +134,15 @@ export function createPrepareStep(context: ChartContext): JobStep {
 }
 
 /** A rollback to revision 1 has no ConfigMap, because `helm template` must not render one. */
-function isRollback({ config, environment }: ChartContext, { annotation }: ObservedRelease): boolean {
-  return environment[ROLLBACK_VARIABLE] === config.setupJob || config.revision < (annotation?.revision ?? 0);
+function isRollback(
+  { config, environment }: ChartContext,
+  { annotation, liveSet }: ObservedRelease,
+): boolean {
+  const held = readRollbackHold(liveSet)?.setupJobs ?? [];
+  return (
+    [environment[ROLLBACK_VARIABLE], ...held].includes(config.setupJob) ||
+    config.revision < (annotation?.revision ?? 0)
+  );
 }
 
 /** Returns undefined if the change proceeds despite the objection. @throws ChartError if it is refused */

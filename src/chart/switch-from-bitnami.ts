@@ -43,7 +43,12 @@ import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
 import { oldestVersionRun, recordedStateEntry } from './recorded-state.ts';
-import { findSigningKeyProblem, keepOldSecrets, readDesiredPassword, writeSecrets } from './write-secrets.ts';
+import {
+  findSigningKeyProblem,
+  keepOldPassword,
+  readDesiredPassword,
+  writeSecrets,
+} from './write-secrets.ts';
 
 type OldCluster = {
   readonly clusterId: EtcdId;
@@ -86,7 +91,7 @@ export async function switchFromBitnami(
   }
 
   await writeSecrets(context, observed, 'create', signal);
-  await keepOldSecrets(context, signal);
+  await keepOldPassword(context, signal);
   await recordOldCluster(context, surveyed, old.clusterId, signal);
   await labelOldPods(context, old.pods, signal);
   return undefined;

@@ -146,17 +146,14 @@ async function ensurePasswordSecret(
   await storeSecret(context, before, { ...secret, data }, signal);
 }
 
-/** Stops Helm from deleting the Secrets of the Bitnami chart. Even if etcd does not use them, Pods can refer to them. */
-export async function keepOldSecrets(context: ChartContext, signal: AbortSignal): Promise<void> {
+/** Stops Helm from deleting the password Secret of the Bitnami chart. Even if etcd does not use it, Pods can refer to it. */
+export async function keepOldPassword(context: ChartContext, signal: AbortSignal): Promise<void> {
   const { config } = context;
-  const used = [config.rootPasswordSecret?.name, config.signingKey?.name];
-  for (const name of [config.name, `${config.name}-jwt-token`].filter((each) => !used.includes(each))) {
-    const before = await readObject(context, SECRET, name, signal);
-    if (before !== undefined) {
-      // It could be a Secret of the application, so it does not get the label by which users delete the cluster.
-      const metadata = { ...keptMetadataOf(config, name), labels: {} };
-      await storeSecret(context, before, { ...before, metadata }, signal);
-    }
+  const before = await readObject(context, SECRET, config.name, signal);
+  if (before !== undefined && config.rootPasswordSecret?.name !== config.name) {
+    // It could be a Secret of the application, so it does not get the label by which users delete the cluster.
+    const metadata = { ...keptMetadataOf(config, config.name), labels: {} };
+    await storeSecret(context, before, { ...before, metadata }, signal);
   }
 }
 

@@ -38,7 +38,17 @@ export const chartAnnotationSchema = v.object({
   connectionKeys: v.optional(v.record(text, text), {}),
   /** The etcd flags that the values set. */
   flags: v.record(text, text),
-  restore: v.nullish(v.object({ name: text, path: text, time: text, history: text, survivor: text }), null),
+  restore: v.nullish(
+    v.object({
+      name: text,
+      path: text,
+      time: text,
+      history: text,
+      survivor: text,
+      notAfter: v.exactOptional(text),
+    }),
+    null,
+  ),
   /** The name of the only setup Job that may write. */
   setupJob: v.optional(text, ''),
   /** The Helm revision that rendered these values. A rollback applies an earlier one again. */

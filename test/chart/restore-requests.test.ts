@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { findEarlierRun, NO_RESTORES, usedNamesOf, withDeadline } from '../../src/chart/restore-requests.ts';
+import {
+  findEarlierRun,
+  NO_RESTORES,
+  requestOf,
+  usedNamesOf,
+  withDeadline,
+} from '../../src/chart/restore-requests.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../jobs/support/model-etcd.ts';
@@ -17,6 +23,18 @@ it('a request is cancelled six hours after a Job first saw it, however many upgr
   assert.equal(at(5, data), undefined);
   assert.match(at(7, data)?.['restores'] ?? '', /Cancelled.*six hours/);
   assert.equal(at(7, data, { ...NEWEST, name: 'next' })?.['restores'], undefined);
+});
+
+it('a request does not start after its notAfter, even if no Job has seen it before', () => {
+  const nowMs = Date.parse('2026-03-01T12:00:00Z');
+  for (const isNew of [true, false]) {
+    const at = (notAfter: string) => requestOf({ ...NEWEST, notAfter }, isNew, nowMs, nowMs);
+    assert.equal(at('').defect, undefined);
+    assert.equal(at('2026-03-01T12:00:01Z').defect, undefined);
+    assert.equal(at('2026-03-01T12:59:59+01:00').defect?.reason, 'Cancelled');
+    assert.equal(at('2026-13-01T12:00:00Z').defect?.reason, 'Cancelled');
+    assert.equal(at('2026-03-01T12:00:01Z').specDigest, at('').specDigest);
+  }
 });
 
 it('a request that waited during a backup runs on that cluster, but not on a rebuilt one', async () => {

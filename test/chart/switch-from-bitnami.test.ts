@@ -143,8 +143,14 @@ const DENY_ALL = policy('deny', {});
 const OPEN = { ingress: [{ ports: [{ port: 2379 }] }], egress: [{}] };
 
 for (const [title, policies, allows, expected] of [
-  ['no policy', [], true, /^$/],
-  ['restrictions that the old chart never applied', [], false, /allowExternal=true and .*Egress=true/],
+  ['no policy', [], true, /networkPolicy.enabled=false/],
+  ['restrictions that the old chart never applied', [], false, /networkPolicy.enabled=false/],
+  [
+    'restrictions beyond the old policy',
+    [policy('demo', OPEN)],
+    false,
+    /allowExternal=true and .*Egress=true/,
+  ],
   ['a policy that denies everything', [DENY_ALL], true, /allowExternal=false and .*Egress=false/],
   ['the same with values that open nothing', [DENY_ALL], false, /^$/],
   ['the open policy of the old chart', [DENY_ALL, policy('demo', OPEN)], true, /^$/],

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { e2eTest } from './support/e2e-test.ts';
-import { backupValues, FORCE, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
+import { ATOMIC, backupValues, FORCE, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
 import { signalContainer } from './support/signal-container.ts';
 import { openTerminal } from './support/terminal.ts';
 import type { Testbed } from './support/testbed.ts';
@@ -87,7 +87,7 @@ function testRollbacks(): void {
     release.bundle(applicationAt('first'));
     await release.apply({ ...SMALLEST, version: '3.5.35' });
     release.bundle(applicationAt('second'));
-    await release.apply({ version: '3.6.16', auth: {} });
+    await release.apply({ version: '3.6.16', auth: {}, extraVolumes: [{ name: 'extra', emptyDir: {} }] });
     await release.etcdctl('put', 'greeting', 'hello');
     const { uid } = view.pod(`${NAME}-0`) ?? {};
 
@@ -99,6 +99,10 @@ function testRollbacks(): void {
     assert.match(await release.etcdctl('get', 'greeting'), /hello/);
     assert.equal(await release.accepts(), false);
 
+    // Helm rolls back to the held revision, whose hook cannot see that this is a rollback.
+    await release.assertRefused({ version: '3.5.35' }, /has been rolled back/, ATOMIC);
+    await assertHeld(testbed, release, /does not downgrade/);
+
     await release.apply({ logLevel: 'warn' });
     assert.match((await why(testbed)).line, /healthy/);
 
@@ -106,8 +110,12 @@ function testRollbacks(): void {
     await release.untilReady(1);
     await assertHeld(testbed, release, /does not downgrade/);
     assert.match(await release.etcdctl('get', 'greeting'), /hello/);
-    await release.apply({});
+    await release.apply({ auth: SMALLEST.auth, extraVolumes: [] });
     assert.match((await why(testbed)).line, /healthy/);
+    assert.doesNotMatch(
+      await kubectl.must(['get', 'pod', `${NAME}-0`, '-o=jsonpath={.spec.volumes}']),
+      /extra/,
+    );
   });
 
   e2eTest(
@@ -184,6 +192,8 @@ function testRestores(): void {
       await kubectl.must(['delete', ...(await release.setupJobs())]);
       await release.assertRefused({ restore: { name: 'stuck' } }, /Failed|failed/);
       assert.match((await why(testbed)).details, /Its Job ended before it could start/);
+      await release.assertRefused({ restore: { name: 'expired', notAfter: time } }, /Failed|failed/);
+      assert.match((await why(testbed)).details, /restore.notAfter/);
       await stateIs('live');
 
       await release.apply({ restore: { name: 'incident', time } });

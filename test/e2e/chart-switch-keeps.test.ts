@@ -108,7 +108,9 @@ function testSwitches(): void {
       const tight = { ...SAME_SELECTOR, extraArgs: { 'quota-backend-bytes': '20000' } };
       await release.assertRefused(tight, /lower the quota of the database, which has \d+ bytes/);
       await release.apply(SAME_SELECTOR);
-      await kubectl.must(['get', 'secret', NAME, `${NAME}-jwt-token`]);
+      // With the unused signing key in place, Helm 3.20 could not roll back.
+      const secrets = ['get', 'secret', NAME, `${NAME}-jwt-token`, '--ignore-not-found', '-o=name'];
+      assert.equal((await kubectl.must(secrets)).trim(), `secret/${NAME}`);
       await failInParentHook(testbed, release);
       await release.apply({});
       await release.assertRefused({ persistence: { size: '9Gi' } }, /--cascade=orphan/);

@@ -239,6 +239,8 @@ restore:
   # A file, or a directory that ends with `/`, in the backup store. The default is the newest backup of this
   # release.
   path: ""
+  # The restore does not start after this time (RFC 3339). Set it if the values are kept in Git.
+  notAfter: ""
   # Restores the newest backup at or before this time (RFC 3339).
   time: ""
   # The ID of the backup history, if the directory has several.

@@ -48,6 +48,10 @@ function store(description: string, field: StoreField): Row {
   return value({}, `${description}: ${keys.map((key) => `\`${key}\``).join(', ')}.`, { keys, requiredKeys });
 }
 
+const TIME = {
+  format: ['^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+(Z|[-+][0-9:]{5})$', 'a time, such as 2026-01-31T12:00:00Z'],
+} as const;
+
 export const BACKUP_VALUES: Rows = {
   backup: section(
     'Scheduled backups. Set one of `s3`, `gcs`, `azure` and `local`.',
@@ -91,12 +95,12 @@ export const BACKUP_VALUES: Rows = {
         '',
         'A file, or a directory that ends with `/`, in the backup store. The default is the newest backup of this release.',
       ),
-      time: value('', 'Restores the newest backup at or before this time (RFC 3339).', {
-        format: [
-          '^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+(Z|[-+][0-9:]{5})$',
-          'a time, such as 2026-01-31T12:00:00Z',
-        ],
-      }),
+      notAfter: value(
+        '',
+        'The restore does not start after this time (RFC 3339). Set it if the values are kept in Git.',
+        TIME,
+      ),
+      time: value('', 'Restores the newest backup at or before this time (RFC 3339).', TIME),
       history: value('', 'The ID of the backup history, if the directory has several.'),
       survivor: value(
         '',

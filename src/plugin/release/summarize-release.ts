@@ -239,7 +239,7 @@ function recoveryAdvice(
   observed: ObservedCluster,
 ): string {
   const release = set?.metadata.annotations?.['meta.helm.sh/release-name'] ?? name;
-  const { valuesKey } = readChartAnnotation(set) ?? {};
+  const { valuesKey, restore } = readChartAnnotation(set) ?? {};
   const survivors = survivorsOf(observed);
   const hasSurvivor = survivors.length > 0;
   const newest = chooseSurvivor(NEWEST, survivors);
@@ -255,6 +255,7 @@ function recoveryAdvice(
     'path=',
     'time=',
     'history=',
+    ...(restore?.notAfter ? ['notAfter='] : []),
   ];
   const settings = values.map((value) => `${valuesKey === undefined ? '' : `${valuesKey}.`}restore.${value}`);
   const chart =

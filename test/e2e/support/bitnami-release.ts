@@ -85,6 +85,7 @@ export async function installBitnami(testbed: Testbed, old: OldRelease) {
         version,
         autoCompactionRetention: '',
         resourcesPreset: 'none',
+        networkPolicy: { enabled: old.chart === '12.0.18' },
         readinessProbe: { initialDelaySeconds: 0 },
         agent: { image: { repository, tag } },
         ...values,

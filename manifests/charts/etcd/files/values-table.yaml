@@ -737,6 +737,14 @@ rows:
         description: "A file, or a directory that ends with `/`, in the backup store. The default is the newest backup of this release."
         type: "text"
         default: ""
+      notAfter:
+        kind: "honored"
+        description: "The restore does not start after this time (RFC 3339). Set it if the values are kept in Git."
+        type: "text"
+        default: ""
+        format:
+          - "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+(Z|[-+][0-9:]{5})$"
+          - "a time, such as 2026-01-31T12:00:00Z"
       time:
         kind: "honored"
         description: "Restores the newest backup at or before this time (RFC 3339)."

@@ -29,7 +29,7 @@
 {{- $account := printf "%s-%s" $name (get (dict "restore-keys" "backup" "tool" "setup") .task | default .task) -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
-{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision "isHook" (eq .task "prepare")))) -}}
+{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision "task" .task))) -}}
 
 {{- range $values.jobs.env -}}
 {{- $variable := include "quorate.text" .name -}}

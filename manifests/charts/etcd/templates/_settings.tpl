@@ -126,9 +126,10 @@ true
 {{- toJson $annotation -}}
 {{- end -}}
 
-{{/* See src/chart/config.ts. Takes `root`, and optionally `revision` and `isHook`. */}}
+{{/* See src/chart/config.ts. Takes `root`, `task`, and optionally `revision`. */}}
 {{- define "quorate.config" -}}
-{{- $isHook := .isHook -}}
+{{- $task := .task | default "" -}}
+{{- $isHook := eq $task "prepare" -}}
 {{- $revision := .revision | default "{}" | fromJson -}}
 {{- with .root -}}
 {{- $values := .Values -}}
@@ -136,6 +137,7 @@ true
 {{- range $field, $value := dict "name" (include "quorate.fullname" .) "namespace" .Release.Namespace "clusterDomain" $values.clusterDomain "size" (int $values.replicaCount) "version" $values.version "options" (include "quorate.options" . | fromJson) "volumeSize" $values.persistence.size "isPasswordProvided" (not (empty $values.auth.rbac.existingSecret)) "extraSANs" $values.tls.extraSANs "skipsHealthChecks" $values.skipHealthChecks "backup" nil -}}
 {{- $_ := set $config $field $value -}}
 {{- end -}}
+{{- if has $task (list "prepare" "setup") }}{{ $_ := set $config "podTemplate" (include "quorate.pod" . | fromYaml) }}{{ end -}}
 {{- if $isHook }}{{ $_ := set $config "immutableFields" (include "quorate.immutableFields" . | fromYaml) }}{{ end -}}
 {{- if and $isHook (not (or $values.resources $values.resourcesPreset)) }}{{ $_ := set $config "hasDefaultResources" true }}{{ end -}}
 {{- if and $isHook $values.networkPolicy.enabled }}{{ $_ := set $config "networkPolicy" (pick $values.networkPolicy "allowExternal" "allowExternalEgress") }}{{ end -}}
