@@ -11,7 +11,11 @@ import type { CustomObject } from '../../api/custom-resource-kinds.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
 import { SAFETY_BACKUP_ANNOTATION } from '../../resources/backup/backup-job-config.ts';
-import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
+import {
+  isActiveScheduleOf,
+  oneOffBackupSpec,
+  safetyBackupName,
+} from '../../resources/backup/one-off-backup.ts';
 import { withCommonMetadata } from '../../resources/object-metadata.ts';
 import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -125,16 +129,7 @@ async function findTemplate(
       : { kind: 'given-up', why: `EtcdBackup ${templateName} cannot be used: ${backup.invalid}` };
   }
 
-  const isMatch = (object: LiveObject): boolean => {
-    const { spec, invalid } = readBackup(object);
-    return (
-      invalid === undefined &&
-      spec.schedule !== undefined &&
-      spec.suspend !== true &&
-      spec.clusterName === cluster
-    );
-  };
-
+  const isMatch = (object: LiveObject): boolean => isActiveScheduleOf(cluster, readBackup(object));
   const query = { namespace, limit: BACKUPS_PER_PAGE, isMatch, enoughMatches: 1 };
   const schedules = await listAllPages(reader, ETCD_BACKUP, query, signal);
   return schedules.kind === 'done' ? schedules.value.map(readBackup)[0] : statusAfterFailure(schedules);

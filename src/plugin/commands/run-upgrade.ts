@@ -1,6 +1,7 @@
 /** Implements `kubectl etcd upgrade --plan`. */
 import type { Command } from 'commander';
 import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
+import { isActiveScheduleOf } from '../../resources/backup/one-off-backup.ts';
 import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -28,7 +29,7 @@ export function runUpgrade(
       );
     }
     const backups = await findBackups(context);
-    const hasSchedule = backups.some(({ spec }) => spec.clusterName === name && spec.schedule !== undefined);
+    const hasSchedule = backups.some((backup) => isActiveScheduleOf(name, backup));
     const plan = planUpgrade(running, target, hasSchedule);
     printResult(output, plan, textOf(name, plan, commandPrefixesOf(command)));
     return plan.kind === 'steps' ? EXIT.ok : EXIT.failure;

@@ -5,6 +5,16 @@ import type { CachedBackup } from '../read/parse-backup-resource.ts';
 import { podSettingsOf, storeOf } from './pod-cloud-identity.ts';
 import { nameEndingWith } from './run-name.ts';
 
+/** Returns whether the operator can use the store of this EtcdBackup for the safety backups of `cluster`. */
+export function isActiveScheduleOf(cluster: string, { spec, invalid }: CachedBackup): boolean {
+  return (
+    invalid === undefined &&
+    spec.schedule !== undefined &&
+    spec.suspend !== true &&
+    spec.clusterName === cluster
+  );
+}
+
 /** Returns the spec of a one-time backup with the store, encryption and Pod settings of `model`. */
 export function oneOffBackupSpec(
   model: Pick<CachedBackup, 'name' | 'spec'>,

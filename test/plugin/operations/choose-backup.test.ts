@@ -5,6 +5,7 @@ import {
   chooseSource,
   findTemplateBackup,
 } from '../../../src/plugin/operations/choose-backup.ts';
+import { isActiveScheduleOf } from '../../../src/resources/backup/one-off-backup.ts';
 import { podSettingsOf } from '../../../src/resources/backup/pod-cloud-identity.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 
@@ -26,6 +27,20 @@ function aBackup(name: string, spec: object, status: object = {}): CachedBackup 
   const local = { clusterName: 'demo', storageType: 'Local' as const, local: { claimName: name } };
   return { ...common, name, invalid: undefined, spec: { ...local, ...spec }, status };
 }
+
+test('only a valid schedule that is not suspended promises a backup before an upgrade', () => {
+  const nightly = aBackup('nightly', { schedule: '@daily' });
+  const others = [
+    aBackup('once', {}),
+    aBackup('suspended', { schedule: '@daily', suspend: true }),
+    aBackup('foreign', { schedule: '@daily', clusterName: 'other' }),
+    { ...nightly, invalid: 'spec.schedule is invalid' },
+  ];
+  assert.deepEqual(
+    [nightly, ...others].filter((each) => isActiveScheduleOf('demo', each)),
+    [nightly],
+  );
+});
 
 test('a manual backup uses the store of the schedule, or else of the latest backup', () => {
   const old = aBackup('old', {}, { completionTime: '2026-01-01T00:00:00Z' });
