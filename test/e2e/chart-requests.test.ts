@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { until } from '../support/poll-until.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { ATOMIC, backupValues, FORCE, type HelmRelease, NAME, openRelease } from './support/helm-release.ts';
 import { signalContainer } from './support/signal-container.ts';
@@ -143,6 +144,8 @@ function testRollbacks(): void {
       await signalContainer({ testbed, space }, `${NAME}-0`, 'etcd', 'SIGCONT');
       await release.untilReady(3);
       assert.deepEqual(uids(), before);
+      // The agent can report the end of the freeze later than the kubelet.
+      await until(async () => (await why(testbed)).diagnosis === 'RollbackHeld');
       await assertHeld(testbed, release, new RegExp(`${NAME}-0`));
 
       await release.apply({ replicaCount: 1 });

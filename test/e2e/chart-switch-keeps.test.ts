@@ -19,10 +19,10 @@ const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
 const SAME_SELECTOR = { podLabels: { app: NAME, [HELPER_LABEL]: NAME } };
 
 /** Installs the old chart. Its Pods have a root password, but etcd has authentication disabled. */
-async function installOldChart(testbed: Testbed) {
+async function installOldChart(testbed: Testbed, layout = LAYOUT) {
   const release = await openRelease(testbed);
-  await release.helm('install', release.release, writeForeignChart(testbed, LAYOUT));
-  const source = await startForeignEtcd(testbed, LAYOUT, true);
+  await release.helm('install', release.release, writeForeignChart(testbed, layout));
+  const source = await startForeignEtcd(testbed, layout, true);
   await source.etcdctl('auth', 'disable');
   release.change({ version: LAYOUT.version, autoCompactionRetention: '', auth: { rbac: { create: false } } });
   return { release, source };
@@ -58,8 +58,12 @@ function testSwitches(): void {
     const probes = ['friend', 'stranger'].map((name) =>
       barePod(name, {
         containers: [
-          bareContainer(name, source.image, ['etcd', '--data-dir=/dev/shm/data', '--log-level=error']),
+          {
+            ...bareContainer(name, source.image, ['etcd', '--data-dir=/data/etcd', '--log-level=error']),
+            volumeMounts: [{ name: 'data', mountPath: '/data' }],
+          },
         ],
+        volumes: [{ name: 'data', emptyDir: {} }],
       }),
     );
     const items = [
@@ -130,21 +134,19 @@ function testLastRelease(): void {
 
   e2eTest('a switch that the last version has begun continues', options, async (testbed) => {
     const { view } = testbed.space;
-    const { release, source } = await installOldChart(testbed);
+    // Kubernetes restarts the first new Pod while the second one is down, which five members can afford.
+    const { release, source } = await installOldChart(testbed, { ...LAYOUT, size: 5 });
     // The last version takes a root password in the Pods as proof that authentication is enabled.
     await source.etcdctl('auth', 'enable');
-    release.change({ auth: {} });
+    release.change({ replicaCount: 5, auth: {} });
     release.use(await earlierRelease(testbed, LAST_RELEASE_COMMIT));
     // Only one new Pod can be scheduled.
     const podLabels = { ...SAME_SELECTOR.podLabels, switched: 'yes' };
     const term = { topologyKey: 'kubernetes.io/os', labelSelector: { matchLabels: { switched: 'yes' } } };
     const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
     await release.assertRefused({ podLabels, affinity }, /deadline exceeded|timed out/, '--timeout=60s');
-    await view.until('a new Pod cannot be scheduled', () => view.pod(`${NAME}-1`)?.labels['switched']);
+    await view.until('a new Pod cannot be scheduled', () => view.pod(`${NAME}-3`)?.labels['switched']);
 
-    // Kubernetes would restart the first new Pod while the second one is down, so the user fixes that one first.
-    await testbed.space.kubectl.must(['label', 'pod', `${NAME}-2`, 'switched-']);
-    await release.untilReady(3);
     release.use(currentRelease(testbed));
     await release.apply(SAME_SELECTOR);
     assert.match(await release.etcdctl('get', 'greeting'), /hello/);

@@ -64,7 +64,7 @@ function notesOn(from: EtcdVersion, to: EtcdVersion, hasSchedule: boolean): read
   return [
     hasSchedule
       ? 'A backup is taken first.'
-      : 'The cluster has no backup schedule. Take a backup first, because quorate does not downgrade etcd to an earlier minor version.',
+      : 'The cluster has no active backup schedule. Take a backup first, because quorate does not downgrade etcd to an earlier minor version.',
     ...(to.minor === 7
       ? [
           'Members whose WAL still contains etcd 3.5 requests are first restarted once on 3.6, before they are upgraded to 3.7.',
