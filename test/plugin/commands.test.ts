@@ -123,7 +123,7 @@ describe('kubectl etcd', () => {
     assert.equal(code, 0);
     assert.match(
       stdout,
-      /^1\. 3\.6\.16 → 3\.7\.3\. .*no backup schedule.*\n\n.*: kubectl .* patch etcd demo .*"v3\.7\.3"/,
+      /^1\. 3\.6\.16 → 3\.7\.3\. .*no active backup schedule.*\n\n.*: kubectl .* patch etcd demo .*"v3\.7\.3"/,
     );
   });
 
