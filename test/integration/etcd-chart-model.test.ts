@@ -15,7 +15,7 @@ import { DEFAULT_VALUES, OWN_TLS, render, VAULT, type Values } from '../simulati
 import type { Json } from '../simulation/operator/object-store.ts';
 
 const helm = await ensureGoTool(HELM);
-const RESTORE = { name: 'a', path: '', time: '', history: '', survivor: 'Newest' };
+const RESTORE = { name: 'a', path: '', time: '', history: '', survivor: 'Newest', notAfter: '' };
 const CHANGES: readonly Partial<Values>[] = [
   {},
   { size: 1 },
@@ -49,7 +49,7 @@ function renderWithHelm({ size, version, cpu, auth, hasOwnTls, restore }: Values
     );
 }
 
-const NOT_SIMULATED = { flags: {}, options: {}, immutableFields: {}, networkPolicy: {} };
+const NOT_SIMULATED = { flags: {}, options: {}, immutableFields: {}, networkPolicy: {}, podTemplate: {} };
 
 /** Returns what the Jobs and agents read from an object, as far as the simulator has it. */
 function factsOf({ kind, metadata, spec, data }: Json): Json {
