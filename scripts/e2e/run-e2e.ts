@@ -158,15 +158,23 @@ type Environment = { readonly QUORATE_E2E_RUN: string; readonly QUORATE_E2E_FAIL
 async function runFiles(settings: E2eSettings, environment: Environment): Promise<number> {
   const runsAlone = (file: string): boolean => /^test\/e2e\/(exclusive|applications|on-call)\//.test(file);
   const codes: number[] = [];
-  const runQueue = async (queue: string[]): Promise<void> => {
-    for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
-      codes.push(await runFile(file, environment));
+  const runQueues = async (...queues: readonly string[][]): Promise<void> => {
+    for (const queue of queues) {
+      for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
+        codes.push(await runFile(file, environment));
+      }
     }
   };
 
-  const shared = files.filter((file) => !runsAlone(file));
-  await Promise.all(Array.from({ length: settings.filesAtOnce }, () => runQueue(shared)));
-  await runQueue(files.filter(runsAlone));
+  // One worker prefers the files that mostly wait, so that they overlap with files that need the CPU.
+  const waiting = files.filter((file) => file.startsWith('test/e2e/waiting/'));
+  const busy = files.filter((file) => !runsAlone(file) && !waiting.includes(file));
+  await Promise.all(
+    Array.from({ length: settings.filesAtOnce }, (_, worker) =>
+      worker === 0 ? runQueues(waiting, busy) : runQueues(busy, waiting),
+    ),
+  );
+  await runQueues(files.filter(runsAlone));
   return codes.find((code) => code !== 0) ?? 0;
 }
 
