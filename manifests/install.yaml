@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:19478b74c30bcb28b1e869731dfc23059ed92c3318afa34807ae31c3f11f27c7
+# Sources: sha256:3851d82f63727abd0cdd16644d8a0ce68ad870075b495b5abfa4ad788955dfd0
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -6016,7 +6016,7 @@ spec:
                           type: integer
                           format: int64
                         examples:
-                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          description: In a dry run, the first few keys, without their values. Bytes that are not printable are escaped.
                           type: array
                           items:
                             type: string
@@ -6033,7 +6033,7 @@ spec:
                           type: integer
                           format: int64
                         examples:
-                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          description: In a dry run, the first few keys, without their values. Bytes that are not printable are escaped.
                           type: array
                           items:
                             type: string
@@ -6050,7 +6050,7 @@ spec:
                           type: integer
                           format: int64
                         examples:
-                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          description: In a dry run, the first few keys, without their values. Bytes that are not printable are escaped.
                           type: array
                           items:
                             type: string

@@ -1,6 +1,6 @@
 # Allows the connections of the operator if its namespace denies traffic by default.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:19478b74c30bcb28b1e869731dfc23059ed92c3318afa34807ae31c3f11f27c7
+# Sources: sha256:3851d82f63727abd0cdd16644d8a0ce68ad870075b495b5abfa4ad788955dfd0
 #
 #   kubectl apply --server-side -f network-policy.yaml
 ---

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:19478b74c30bcb28b1e869731dfc23059ed92c3318afa34807ae31c3f11f27c7
+# Sources: sha256:3851d82f63727abd0cdd16644d8a0ce68ad870075b495b5abfa4ad788955dfd0
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

@@ -159,6 +159,9 @@ export function isSameSelection(a: RecordedSelection, b: RecordedSelection): boo
   return a.history === b.history && a.revision === b.revision;
 }
 
+/** The reason of a completed restore of keys, in this record and in the last report of its Job. */
+export const KEYS_FINISHED = 'KeysFinished';
+
 /** What each backup records about the origin of its cluster. */
 export type Lineage = {
   /** The history that the data was restored from. */
@@ -180,7 +183,7 @@ export function lineageOf(restores: RestoreRecord | undefined, clusterId: string
   }
 
   const committed = history.filter(
-    ({ outcome, reason }) => outcome === 'Completed' || reason === 'NotServing',
+    ({ outcome, reason }) => (outcome === 'Completed' && reason !== KEYS_FINISHED) || reason === 'NotServing',
   );
   if (lineage !== undefined || committed.length === 0) {
     return { replaces: [] };

@@ -209,6 +209,9 @@ it('the lineage is unknown only if an earlier release has restored the cluster',
   const of = (record: object, id: string) =>
     lineageOf({ history: [], ...record } as unknown as RestoreRecord, id);
   assert.deepEqual(lineageOf(undefined, 'a1'), { replaces: [] });
+  assert.deepEqual(of({ history: [{ outcome: 'Completed', reason: 'KeysFinished' }] }, 'a1'), {
+    replaces: [],
+  });
   assert.deepEqual(of({ history: [finished] }, 'b2'), { parent: 'a1' });
   assert.deepEqual(of({ history: [finished], lineage: { clusterId: 'b2', replaces } }, 'b2'), { replaces });
   assert.deepEqual(of({ history: [finished], lineage: { clusterId: 'b2', replaces } }, 'c3'), {

@@ -116,6 +116,16 @@ for (const version of TRIED_ETCD_VERSIONS) {
       });
     });
 
+    it('does not count the space that bbolt has preallocated against the quota', async (t) => {
+      const source = await aSource(t, version);
+      for (let key = 0; key < 20; key++) {
+        await source.put(`k${key}`, Buffer.alloc(MEBIBYTE));
+      }
+      await (await source.archive()).stop();
+      const { client } = await source.restore({}, { quotaBytes: 32 * MEBIBYTE });
+      assert.equal(await client.getAll().count(), 20);
+    });
+
     it('replays changes onto a snapshot that was taken during an alarm', async (t) => {
       const source = await aSource(t, version);
       const [url, { maintenance }] = [source.etcd.clientUrl, source.apis];

@@ -35,6 +35,7 @@ async function afterMistake(t: TestContext, version = TRIED_ETCD_VERSIONS[0] ?? 
   const calls = { backUp: 0 };
   const restore = (request: Partial<RestoreKeysRequest>, deps: Partial<RestoreKeysDeps> = {}) => {
     const own = {
+      buildDatabase: async () => file,
       quotaBytes: 2 ** 30,
       readQuota: async () => undefined,
       backUp: async () => void calls.backUp++,
@@ -42,7 +43,6 @@ async function afterMistake(t: TestContext, version = TRIED_ETCD_VERSIONS[0] ?? 
     };
     return restoreKeys(
       { ...cluster, ...own, ...deps },
-      file,
       { prefix: 'app/', dryRun: false, ...request },
       t.signal,
     );
@@ -65,6 +65,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     );
 
     const first = await etcd.restore({});
+    assert.doesNotMatch(JSON.stringify(first), /app\//, 'a result that is kept names no key');
     assert.deepEqual(
       [first.created, first.skipped, etcd.calls.backUp],
       [3, { leased: 1, modified: 0, tooLarge: 1 }, 0],
@@ -103,11 +104,14 @@ for (const when of ['after the preview', 'before a compaction', 'during the rest
     };
 
     await (when === 'during the restore' ? undefined : write());
-    await (when === 'before a compaction' ? client.kv.compact({ revision: revision + 2 }) : undefined);
     const backUp = when === 'during the restore' ? write : async () => undefined;
+    const buildDatabase = async (): Promise<string> => {
+      await (when === 'before a compaction' ? client.kv.compact({ revision: revision + 2 }) : undefined);
+      return etcd.file;
+    };
     const { skipped } = await etcd.restore(
       { overwrite: true, delete: true, unchangedSince: revision },
-      { backUp },
+      { backUp, buildDatabase },
     );
     assert.equal(skipped.modified, 3);
     assert.deepEqual(await etcd.all(), { ...UNTOUCHED, ...CREATED, ...theirs });
@@ -117,15 +121,22 @@ for (const when of ['after the preview', 'before a compaction', 'during the rest
 test('a key that a client deletes after the preview stays deleted', async (t) => {
   await using etcd = await afterMistake(t);
   const { revision } = await etcd.restore({ dryRun: true });
-  await etcd.client.delete().key('app/same');
+  const { header } = await etcd.client.delete().key('app/same');
   await etcd.restore({ unchangedSince: revision });
+  assert.equal(await etcd.client.get('app/same'), null);
+
+  await etcd.client.kv.compact({ revision: header.revision });
+  await assert.rejects(etcd.restore({ unchangedSince: revision }), /was compacted.*compare the keys again/);
   assert.equal(await etcd.client.get('app/same'), null);
 });
 
 test('nothing is written without space, without a backup, or to another cluster', async (t) => {
   await using etcd = await afterMistake(t);
   const before = await etcd.all();
-  await assert.rejects(etcd.restore({}, { quotaBytes: 100_000 }), /the quota leaves/);
+  await assert.rejects(
+    etcd.restore({ dryRun: true }, { quotaBytes: 100_000 }),
+    /missing: 5, changed: 1, new: 2.*the quota leaves/,
+  );
   await assert.rejects(etcd.restore({}, { readQuota: async () => 100_000 }), /the quota leaves/);
   await assert.rejects(
     etcd.restore({ delete: true }, { backUp: () => Promise.reject(new Error('no store')) }),

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
+import { databaseOf } from '../../src/adapters/etcd/read-offline-cluster-metadata.ts';
+import { measureUsage } from '../../src/jobs/usage/measure-usage.ts';
 import { measureCluster } from '../../src/jobs/usage/run-usage.ts';
+import { etcdutlOf } from '../support/installed-etcd.ts';
 import { BUNDLE, runProgram } from '../support/run-program.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startSingleMember } from './single-member.ts';
@@ -88,6 +93,22 @@ test('a defragmentation also frees the partly empty pages that a compaction leav
     report.databaseBytes - Number((await client.maintenance.status()).dbSize),
   );
   assert.equal(report.freedByCompactionBytes, 0);
+});
+
+test('the entry that raises the revision of a restored cluster is no key', async (t) => {
+  const version = TRIED_ETCD_VERSIONS[0] ?? '';
+  await using etcd = await startSingleMember(t, version);
+  await etcd.client.put('only').value('key');
+  const snapshot = await etcd.cluster.snapshots.snapshot(etcd.cluster.clientUrls[0] ?? '', t.signal);
+  await writeFile(etcd.file, snapshot.kind === 'answered' ? snapshot.value.bytes : assert.fail());
+  const restored = `${etcd.file}.restored`;
+  const flags = [`--data-dir=${restored}`, '--bump-revision=1000', '--mark-compacted'];
+  execFileSync(await etcdutlOf(version, t.signal), ['snapshot', 'restore', etcd.file, ...flags], {
+    stdio: 'ignore',
+  });
+
+  const { keys, largestKeys } = await measureUsage(databaseOf(restored), OPTIONS, () => undefined, t.signal);
+  assert.deepEqual([keys, largestKeys.map(({ key }) => key)], [1, ['only']]);
 });
 
 test('the tree stays small if no two keys share a prefix, and an empty etcd has no keys', async (t) => {

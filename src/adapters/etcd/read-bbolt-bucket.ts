@@ -93,25 +93,33 @@ export async function overwriteBoltValue(
   await file.write(value, 0, value.length, page + old.byteOffset);
 }
 
+/** Returns the size that etcd compares with its quota. bbolt preallocates up to 16 MiB more. @throws Error */
+export async function readBoltSize(path: string): Promise<number> {
+  await using file = await open(path);
+  const { pages, pageBytes } = await readMeta(readerOf(file));
+  return pages * pageBytes;
+}
+
+function readerOf(file: FileHandle): Reader['read'] {
+  return async (position, length) => {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
+    return complete(buffer, bytesRead);
+  };
+}
+
 async function readBucket(
   file: FileHandle,
   bucket: string,
   positions: Map<ArrayBufferLike, number>,
 ): Promise<ReadonlyMap<string, Buffer>> {
-  const read = async (position: number, length: number): Promise<Buffer> => {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
-    return complete(buffer, bytesRead);
-  };
   const leaves = await Array.fromAsync(
-    leavesOfBucket({ read, leftBytes: READ_BYTES_MAX, positions }, bucket),
+    leavesOfBucket({ read: readerOf(file), leftBytes: READ_BYTES_MAX, positions }, bucket),
   );
   return new Map(leaves.flatMap(entriesOf).map(([key, value]) => [key.toString('latin1'), value]));
 }
 
 async function* leavesOfBucket(reader: Reader, bucket: string): AsyncGenerator<Buffer> {
-  const first = parseMeta(await reader.read(0, META_BYTES));
-  const second = parseMeta(await reader.read(first.pageBytes, META_BYTES));
-  const { root, pageBytes } = second.transaction > first.transaction ? second : first;
+  const { root, pageBytes } = await readMeta(reader.read);
   const buckets = await Array.fromAsync(leavesOf(reader, pageBytes, await readPage(reader, pageBytes, root)));
   const [, value] = buckets.flatMap(entriesOf).find(([name]) => name.toString('latin1') === bucket) ?? [];
   if (value !== undefined) {
@@ -120,6 +128,12 @@ async function* leavesOfBucket(reader: Reader, bucket: string): AsyncGenerator<B
     const page = id === 0 ? value.subarray(BUCKET_HEADER_BYTES) : await readPage(reader, pageBytes, id);
     yield* leavesOf(reader, pageBytes, page);
   }
+}
+
+async function readMeta(read: Reader['read']): Promise<ReturnType<typeof parseMeta>> {
+  const first = parseMeta(await read(0, META_BYTES));
+  const second = parseMeta(await read(first.pageBytes, META_BYTES));
+  return second.transaction > first.transaction ? second : first;
 }
 
 /** Parses one of the first two pages. The one with the higher transaction is current. @throws Error */
@@ -131,6 +145,7 @@ export function parseMeta(page: Buffer) {
   return {
     pageBytes: meta.readUInt32LE(8),
     root: Number(meta.readBigUInt64LE(16)),
+    pages: Number(meta.readBigUInt64LE(40)),
     transaction: meta.readBigUInt64LE(48),
   };
 }

@@ -211,7 +211,7 @@ export interface KeyDifference {
    * @format int64
    */
   readonly count: number;
-  /** The first few keys, without their values. Bytes that are not printable are escaped. */
+  /** In a dry run, the first few keys, without their values. Bytes that are not printable are escaped. */
   readonly examples: readonly string[];
 }
 

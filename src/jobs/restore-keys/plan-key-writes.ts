@@ -16,13 +16,14 @@ export type PlannedWrite = {
   readonly ifRevision: number;
 };
 
+/** Only a dry run names keys, because the result of a real run is kept. */
 const EXAMPLES_MAX = 5;
 
 /** `result` has the numbers that apply if no client writes before the restore ends. */
 export function planKeyWrites(
   stored: Keys,
   live: Keys,
-  request: Pick<RestoreKeysRequest, 'overwrite' | 'delete'>,
+  request: Pick<RestoreKeysRequest, 'overwrite' | 'delete' | 'dryRun'>,
   revision: number,
 ): { readonly writes: Keys<PlannedWrite>; readonly result: KeysResult } {
   const none = (): { count: number; examples: string[] } => ({ count: 0, examples: [] });
@@ -37,7 +38,7 @@ export function planKeyWrites(
     counter: PlannedWrite['counter'] | false | undefined,
   ): void => {
     const [before, now] = [stored.get(key), live.get(key)];
-    if (differences[kind].count++ < EXAMPLES_MAX) {
+    if (differences[kind].count++ < EXAMPLES_MAX && request.dryRun) {
       differences[kind].examples.push(escapeKey(Buffer.from(key, 'latin1')));
     }
     if (!counter) {

@@ -29,6 +29,8 @@ export type RestoreKeysDeps = FindMemberDeps & {
   /** The desired quota. Until a rollout has ended, `readQuota` can return a lower one for a member. */
   readonly quotaBytes: number;
   readonly readQuota: (clientUrl: string) => Promise<number | undefined>;
+  /** Returns the path of a database that ends at the revision to restore. */
+  readonly buildDatabase: () => Promise<string>;
   /** Called once before the first write, if keys will be overwritten or deleted. */
   readonly backUp: () => Promise<void>;
   readonly onProgress: (message: string) => void;
@@ -55,21 +57,35 @@ const RETRY_MS = 1_000;
 
 type StoredKey = KeyState & { readonly bytes: number };
 
-/** `file` is a database that ends at the revision to restore. @throws KeysRefusedError, NoMemberError */
+/** @throws KeysRefusedError, NoMemberError */
 export async function restoreKeys(
   deps: RestoreKeysDeps,
-  file: string,
   request: RestoreKeysRequest,
   signal: AbortSignal,
 ): Promise<KeysResult> {
   const prefix = Buffer.from(request.prefix);
   const cluster = new LiveCluster(deps, request.clusterId, signal);
+  const { unchangedSince } = request;
+  const readLive = (): Promise<LiveKeys> => readLiveKeys(cluster, prefix, unchangedSince);
+
+  // An earlier revision is read first, because it can be compacted during a long download.
+  const earlier = unchangedSince === undefined ? undefined : await readLive();
+  const file = await deps.buildDatabase();
   deps.onProgress('Comparing the keys of the backup with those of the cluster.');
   const stored = await readStoredKeys(file, prefix, signal);
-  const { live, revision } = await readLiveKeys(cluster, prefix, request.unchangedSince);
+  const { live, revision, isCompacted } = earlier ?? (await readLive());
   const { writes, result } = planKeyWrites(stored, live, request, revision);
 
-  await checkSpace(deps, stored, writes, signal);
+  if (unchangedSince !== undefined && isCompacted && result.created > 0) {
+    throw new KeysRefusedError(
+      `revision ${revision} was compacted, so a client might have deleted a missing key since then; compare the keys again`,
+    );
+  }
+  const shortage = await findShortage(deps, stored, writes, signal);
+  if (shortage !== undefined) {
+    const counts = `missing: ${result.missing.count}, changed: ${result.changed.count}, new: ${result.new.count}`;
+    throw new KeysRefusedError(`no key was written (${counts}), because ${shortage}; ${FREE_SPACE}`);
+  }
   if (request.dryRun) {
     return result;
   }
@@ -191,6 +207,8 @@ async function readStoredKeys(file: string, prefix: Buffer, signal: AbortSignal)
   return keys;
 }
 
+type LiveKeys = { readonly live: Keys; readonly revision: number; readonly isCompacted: boolean };
+
 /**
  * Reads the keys as of `unchangedSince`, so that a key that a client has deleted since then does not count as missing. If
  * that revision is compacted, the latest keys are read, and their revisions show which ones were written later.
@@ -199,7 +217,7 @@ async function readLiveKeys(
   cluster: LiveCluster,
   prefix: Buffer,
   unchangedSince: number | undefined,
-): Promise<{ readonly live: Keys; readonly revision: number }> {
+): Promise<LiveKeys> {
   // A prefix is UTF-8, so its last byte is not 0xff.
   const end = Buffer.concat([prefix.subarray(0, -1), Buffer.of((prefix.at(-1) ?? 0) + 1)]);
   let readAt = 0;
@@ -240,26 +258,29 @@ async function readLiveKeys(
     }
     start = hasMore ? after(keys.at(-1)?.key) : undefined;
   }
-  return { live, revision };
+  return { live, revision, isCompacted: readAt === 0 };
 }
 
 const FREE_SPACE =
   'compact and defragment as `kubectl etcd usage` shows, or raise the quota and wait for the rollout';
 
-/** The quota applies to the size of the file. Free pages do not count, because a large value needs adjacent ones. */
-async function checkSpace(
+/**
+ * Returns why the writes might not fit, as a clause. The quota applies to the size of the file. Free pages do not count,
+ * because a large value needs adjacent ones.
+ */
+async function findShortage(
   deps: RestoreKeysDeps,
   stored: Keys<StoredKey>,
   writes: Keys<PlannedWrite>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string | undefined> {
   if (writes.size === 0) {
-    return;
+    return undefined;
   }
   const { candidates } = await queryVoters(deps, deps.clientUrls, signal);
   const statuses = candidates.flatMap(({ status }) => status ?? []);
   if (statuses.some(({ errors }) => errors.some((error) => error.includes('NOSPACE')))) {
-    throw new KeysRefusedError(`the database is full, and nothing was written; ${FREE_SPACE}`);
+    return 'the database is full';
   }
 
   const bytes = [...writes.keys()].reduce(
@@ -269,15 +290,10 @@ async function checkSpace(
   const quotas = await Promise.all(candidates.map(({ member }) => deps.readQuota(urlOf(member))));
   const quota = Math.min(deps.quotaBytes, ...quotas.filter((each) => each !== undefined));
   const left = quota - Math.max(0, ...statuses.map(({ dbSizeBytes }) => dbSizeBytes));
-  if (bytes * SPACE_FACTOR > left) {
-    const [needed, free] = [
-      Math.ceil((bytes * SPACE_FACTOR) / 2 ** 20),
-      Math.floor(Math.max(0, left) / 2 ** 20),
-    ];
-    throw new KeysRefusedError(
-      `the keys need up to ${needed} MiB, but the quota leaves ${free} MiB, and nothing was written; ${FREE_SPACE}`,
-    );
-  }
+  const needed = bytes * SPACE_FACTOR;
+  return needed > left
+    ? `the keys need up to ${Math.ceil(needed / 2 ** 20)} MiB, but the quota leaves ${Math.floor(Math.max(0, left) / 2 ** 20)} MiB`
+    : undefined;
 }
 
 /** Streams the values from the database, so that only a few are in memory. Deletions come last. */

@@ -5,6 +5,7 @@ import { databaseOf } from '../../adapters/etcd/read-offline-cluster-metadata.ts
 import { fetchMetrics, QUOTA_METRIC } from '../../adapters/etcd/startup-status-reader.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
+import { KEYS_FINISHED } from '../../model/restore-progress-record.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
   parseRestoreJobConfig,
@@ -12,7 +13,6 @@ import {
   type RestoreJobConfig,
 } from '../../resources/restore/restore-job-config.ts';
 import {
-  KEYS_FINISHED,
   parseRestoreKeysRequest,
   RESTORE_KEYS_VARIABLE,
   type RestoreKeysRequest,
@@ -22,7 +22,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { connectToEtcdCluster, readAgentIdentity } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { errorReportOf } from '../job-runtime/job-errors.ts';
 import { type JobEnvironment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
-import { prepareCopy } from '../restore/prepare-data-to-serve.ts';
+import { type PreparedCopy, prepareCopy } from '../restore/prepare-data-to-serve.ts';
 import { describeKeysResult } from './plan-key-writes.ts';
 import { restoreKeys } from './restore-keys.ts';
 
@@ -89,24 +89,23 @@ export async function restoreKeysFromStore(
   signal: AbortSignal,
 ): Promise<Pick<EtcdRestoreStatus, 'job' | 'keys'>> {
   const { quotaBytes = Infinity, token } = config.target;
-  // No member starts on this data, so its revisions and its users do not matter.
+  // No member starts on this data, so its revisions, its size and its users do not matter.
   const { snapshot: rules, ...others } = config;
   const source = {
     ...others,
     isSecure: true,
-    target: { ...config.target, bumpsRevision: false },
+    target: { ...config.target, bumpsRevision: false, toleratesExcess: true },
     snapshot: rules && { skipsHashCheck: rules.skipsHashCheck, bytesMax: rules.bytesMax },
   };
-  const { dataDirectory, revision, remarks, manifest } = await prepareCopy(
-    source,
-    token,
-    undefined,
-    onSelected,
-    signal,
-  );
-
+  let copy: PreparedCopy | undefined;
+  const buildDatabase = async (): Promise<string> => {
+    copy = await prepareCopy(source, token, undefined, onSelected, signal);
+    return databaseOf(copy.dataDirectory);
+  };
   // In the etcd chart, the work volume can outlive this Pod.
-  await using _ = { [Symbol.asyncDispose]: () => rm(dataDirectory, { recursive: true, force: true }) };
+  await using _ = {
+    [Symbol.asyncDispose]: async () => copy && rm(copy.dataDirectory, { recursive: true, force: true }),
+  };
 
   using cluster = await connectToEtcdCluster({ cluster: { name }, backup: config.restore, members });
   const identity = members.clientScheme === 'https' ? await readAgentIdentity('client') : undefined;
@@ -116,14 +115,14 @@ export async function restoreKeysFromStore(
     Number((await fetchMetrics(http, clientUrl, signal)).get(QUOTA_METRIC)) || undefined;
 
   const keys = await restoreKeys(
-    { ...cluster, ...effects, quotaBytes, readQuota },
-    databaseOf(dataDirectory),
+    { ...cluster, ...effects, quotaBytes, readQuota, buildDatabase },
     request,
     signal,
   );
+  const { revision, manifest, remarks = [] } = copy ?? {};
   const message = [
     // Without continuous backup, a requested time selects a snapshot that can be much older.
-    manifest?.etcd.revision === revision
+    manifest !== undefined && manifest.etcd.revision === revision
       ? `The keys were compared with the backup of ${manifest.takenAt} (revision ${revision}), so every write since then counts as a difference.`
       : `The keys were compared with revision ${revision} from the backup store.`,
     ...remarks,

@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hashDatabase, restoreSnapshot, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
 import type { HashKv } from '../../adapters/etcd/member-api.ts';
+import { readBoltSize } from '../../adapters/etcd/read-bbolt-bucket.ts';
 import { databaseOf, readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { SnapshotRevisionScanner } from '../../adapters/etcd/snapshot-revision.ts';
 import { BackupTooNewError } from '../../backup-catalog/catalog-errors.ts';
@@ -131,7 +132,7 @@ export async function buildFromDatabase(
     comparedRevision = await compareHash(deps.hasher, source, signal);
   }
 
-  const { size } = await stat(databaseOf(restored));
+  const size = await readBoltSize(databaseOf(restored));
   if (size >= quotaBytes && !toleratesExcess) {
     const [needed, quota] = [Math.ceil(size / 2 ** 20), Math.floor(quotaBytes / 2 ** 20)];
     throw new QuotaExceededError(

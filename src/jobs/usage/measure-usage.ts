@@ -141,7 +141,9 @@ class Tally {
   sum(stored: StoredRevision): void {
     const levels = this.#descend(stored);
     const revisions = this.#counts.totalOf(this.#hash);
-    const isLive = this.#counts.take(this.#hash) === 0 && !stored.isDeletion;
+    // A restore that raises the revision leaves an entry without a key.
+    const isKey = stored.keyEnd > stored.keyStart;
+    const isLive = this.#counts.take(this.#hash) === 0 && !stored.isDeletion && isKey;
     this.allPages.add(stored.bytes);
     if (isLive) {
       this.livePages.add(stored.bytes);
@@ -153,7 +155,7 @@ class Tally {
       node.liveBytes += isLive ? stored.bytes : 0;
       node.historyBytes += isLive ? 0 : stored.bytes;
     }
-    if (revisions > 1 && this.rewritten.accepts(revisions)) {
+    if (isKey && revisions > 1 && this.rewritten.accepts(revisions)) {
       this.rewritten.add(stored.key, revisions);
     }
     if (isLive && this.largest.accepts(stored.bytes)) {

@@ -9,13 +9,13 @@ import { finishedEntry, withFinished } from '../../model/restore/state-transitio
 import {
   type FinishedRestore,
   formatRestoreRecord,
+  KEYS_FINISHED,
   RESTORES_KEY,
   type RestoreRecord,
 } from '../../model/restore-progress-record.ts';
 import { CONFIG_MAP } from '../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
-import { KEYS_FINISHED } from '../../resources/restore/restore-keys-request.ts';
 import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
@@ -117,7 +117,7 @@ export async function recordKeysRestore(
 
   const outcome = status.phase === 'Completed' ? 'Completed' : 'Failed';
   const result = {
-    reason: status.conditions?.[0]?.reason ?? outcome,
+    reason: outcome === 'Completed' ? KEYS_FINISHED : (status.conditions?.[0]?.reason ?? outcome),
     message: 'The restore of keys has ended.',
   };
   const entry = finishedEntry(

@@ -128,7 +128,7 @@ export function restoreCommand(): Command {
     'restore',
     'restore a cluster or one prefix from a backup, or create a cluster from a backup',
   )
-    .option('--dry-run', 'only show the plan; with -o yaml, print the EtcdRestore', false)
+    .option('--dry-run', 'only show the plan; -o yaml prints a full restore as an EtcdRestore', false)
     .option('--new', 'create the cluster, with the spec and the etcd version of the backup', false)
     .option('--yes', 'do not ask for confirmation', false)
     .option('--no-wait', 'do not wait until the cluster is available')

@@ -6,6 +6,7 @@ import { takeDownMember, whyReplacementMayNotStart } from '../../cluster/take-do
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { quorumOf } from '../../model/member.ts';
 import type { PeerLinks } from '../../model/peer-links.ts';
+import { isDataMismatchReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../resources/object-names.ts';
@@ -41,9 +42,18 @@ export async function stopIfSafe(
 ): Promise<string | undefined> {
   const [isServing, ...answers] = await Promise.all([member, ...others].map((name) => queries.serves(name)));
   const serving = others.filter((_, index) => answers[index]);
-  const list = serving[0] === undefined ? undefined : (await queries.status(serving[0]))?.members;
+  const asked = [member, ...others];
+  const statuses = await Promise.all(asked.map((name) => queries.status(name)));
+  const list = statuses[asked.indexOf(serving[0] ?? '')]?.members;
   if (list === undefined) {
     return others.length === 0 ? 'it has the only copy of the data' : 'no other member serves';
+  }
+
+  // Members keep serving while their data differs.
+  const reasons = statuses.map((status) => status?.decision.reason ?? '');
+  const reporter = reasons.findIndex(isDataMismatchReason);
+  if (reporter >= 0) {
+    return `${asked[reporter]} reports ${reasons[reporter]}, so ${member} might have the only correct data`;
   }
 
   const voters = list.filter(({ role }) => role !== 'Learner');
@@ -129,11 +139,13 @@ async function checkAndDelete(
 
   const listPods = async () =>
     readPods(cluster, await api.list(POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${cluster}` }));
+  const findClaim = (pod: Pick<InspectedPod, 'ordinal'>) =>
+    api.find(CLAIM, { namespace, name: claimNameOf(cluster, pod.ordinal) });
   const [pods, set, liveRecord, claim] = await Promise.all([
     listPods(),
     api.find(STATEFUL_SET, { namespace, name: cluster }),
     api.find(CONFIG_MAP, { namespace, name: objectNamesOf(cluster).formation }),
-    api.find(CLAIM, { namespace, name: claimNameOf(cluster, ordinal) }),
+    findClaim({ ordinal }),
   ]);
   const old = pods.find((pod) => pod.uid === uid);
   const statefulSet = readStatefulSet(set);
@@ -152,10 +164,17 @@ async function checkAndDelete(
     replacementProblem: old.ready ? whyReplacementMayNotStart({ statefulSet, pods }, false) : undefined,
   };
   const why = await stopIfSafe(request, queriesOf(context, pods), async () => {
-    // A member keeps serving for a moment after a rollout or a drain has deleted its Pod.
-    const running = (await listPods()).filter(({ deleting }) => !deleting).map((pod) => pod.uid);
-    const stopping = pods.find((pod) => request.others.includes(pod.name) && !running.includes(pod.uid));
-    return stopping ? refuse(`${stopping.name} is stopping`) : deleteMember(context, old, claim);
+    // A member keeps serving for a moment after a rollout or a drain has deleted its Pod, or the operator its PVC.
+    const others = pods.filter(({ name }) => request.others.includes(name));
+    const [now, claims] = await Promise.all([listPods(), Promise.all(others.map(findClaim))]);
+    const stopping = others.find(
+      (pod, index) =>
+        !now.some((each) => each.uid === pod.uid && !each.deleting) ||
+        (old.ready && claims[index]?.metadata.deletionTimestamp !== undefined),
+    );
+    return stopping
+      ? refuse(`the Pod or the PVC of ${stopping.name} is being deleted`)
+      : deleteMember(context, old, claim);
   });
   return why === undefined ? undefined : refuse(why);
 }

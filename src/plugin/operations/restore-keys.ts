@@ -13,12 +13,12 @@ import type {
 } from '../../api/types/etcd-restore.ts';
 import { pickValidFields } from '../../api/validation/validate-against-crd-schema.ts';
 import { readSnapshotName } from '../../backup-catalog/backup-names.ts';
+import { KEYS_FINISHED } from '../../model/restore-progress-record.ts';
 import { jsonVariable } from '../../resources/backup/job-pod.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';
 import { findPodProblem } from '../../resources/read/why-pod-is-not-running.ts';
 import {
-  KEYS_FINISHED,
   KEYS_STATUS_ANNOTATION,
   RESTORE_KEYS_VARIABLE,
   type RestoreKeysRequest,
@@ -106,13 +106,13 @@ export async function keysRestoreOfCluster(
 
 const UPGRADE = 'Upgrade the operator and its CRDs.';
 
-/** A newer backup can arrive after the preview. A point in time, and the path of one backup, select the same data again. */
-function pinned(source: Source, selection: RestoreSelection | undefined): Source {
-  const { path, backup, pointInTime } = source;
+/** A newer backup can arrive after the preview. A revision, and the path of one backup, select the same data again. */
+export function pinned(source: Source, selection: RestoreSelection | undefined): Source {
+  const { path, backup } = source;
   const isSeries =
     path === undefined ? backup.spec.schedule !== undefined : readSnapshotName(path) === undefined;
   return isSeries && selection?.history !== undefined
-    ? { ...source, history: selection.history, pointInTime: pointInTime ?? { revision: selection.revision } }
+    ? { ...source, history: selection.history, pointInTime: { revision: selection.revision } }
     : source;
 }
 

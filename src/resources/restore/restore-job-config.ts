@@ -53,6 +53,8 @@ const configSchema = v.object({
     bumpsRevision: v.boolean(),
     revisionFloor: v.optional(v.number(), 0),
     quotaBytes: v.exactOptional(count),
+    /** Set if no member gets the data. */
+    toleratesExcess: v.exactOptional(v.boolean()),
   }),
   /** The limits for a snapshot of another tool. `missingAuth` is the remedy if such a snapshot has users. */
   snapshot: v.optional(

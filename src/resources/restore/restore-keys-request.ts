@@ -10,9 +10,6 @@ import { selectionSchema } from '../../model/restore-progress-record.ts';
 export const RESTORE_KEYS_TASK = 'restore-keys';
 export const RESTORE_KEYS_VARIABLE = 'QUORATE_RESTORE_KEYS';
 
-/** The reason of the Job's last report. */
-export const KEYS_FINISHED = 'KeysFinished';
-
 /** On the Job of a release of the etcd chart, which has no EtcdRestore: the fields of the status that the Job writes. */
 export const KEYS_STATUS_ANNOTATION = 'etcd.etcd.io/restore-keys';
 

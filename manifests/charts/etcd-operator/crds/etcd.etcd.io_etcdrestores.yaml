@@ -2483,7 +2483,7 @@ spec:
                           type: integer
                           format: int64
                         examples:
-                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          description: In a dry run, the first few keys, without their values. Bytes that are not printable are escaped.
                           type: array
                           items:
                             type: string
@@ -2500,7 +2500,7 @@ spec:
                           type: integer
                           format: int64
                         examples:
-                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          description: In a dry run, the first few keys, without their values. Bytes that are not printable are escaped.
                           type: array
                           items:
                             type: string
@@ -2517,7 +2517,7 @@ spec:
                           type: integer
                           format: int64
                         examples:
-                          description: The first few keys, without their values. Bytes that are not printable are escaped.
+                          description: In a dry run, the first few keys, without their values. Bytes that are not printable are escaped.
                           type: array
                           items:
                             type: string
