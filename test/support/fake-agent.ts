@@ -15,6 +15,9 @@ const ordinal = Number(podName.slice(podName.lastIndexOf('-') + 1));
 const peerUrl = `http://${address}:${variable('QUORATE_PEER_PORT')}`;
 const clientUrl = `http://${address}:${variable('QUORATE_CLIENT_PORT')}`;
 
+// An orphan keeps running, although no supervisor reads its log.
+process.stdout.on('error', () => undefined);
+
 function log(record: Readonly<Record<string, unknown>>): void {
   process.stdout.write(`${JSON.stringify(record)}\n`);
 }
