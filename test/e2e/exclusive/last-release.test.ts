@@ -11,11 +11,11 @@ import {
   earlierRelease,
   installRelease,
 } from '../support/earlier-release.ts';
+import { etcdctl } from '../support/etcdctl.ts';
 import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
 import { assertEqualHashes, assertMembers } from '../support/oracle.ts';
 import { assertOneByOne, rollOut, SIZE } from '../support/release-rollout.ts';
 import { withAuth } from '../support/security-mode.ts';
-import { openTerminal } from '../support/terminal.ts';
 import { applyCluster } from '../support/test-cluster.ts';
 import { untilObject } from '../support/watch-object.ts';
 import { startWriter } from '../support/writer.ts';
@@ -89,18 +89,18 @@ e2eTest(
   'the etcd chart is upgraded from the last release and rolled back, and its backups restore',
   OPTIONS,
   async (testbed) => {
-    const { space, folder } = testbed;
+    const cluster = { testbed, space: testbed.space, name: NAME };
     const release = await openRelease(testbed);
     release.use(await earlierRelease(testbed, LAST_RELEASE_COMMIT));
     await release.apply({ tls: { enabled: true }, backup: await backupValues(testbed) });
-    const writer = await startWriter({ testbed, space, name: NAME }, [], `${NAME}-connection`);
-    const etcdctl = (words: string) =>
-      openTerminal(testbed, folder).type(`kubectl etcd -n ${space.namespace} shell ${NAME} -- ${words}`);
-    await etcdctl('user add application:secret');
+    const writer = await startWriter(cluster, [], `${NAME}-connection`);
+    const root = `root:${await release.secret(`${NAME}-connection`, 'password')}`;
+    const run = (words: string) => etcdctl(cluster, root, words.split(' '));
+    await run('user add application:secret');
 
     const times = new Map<string, string>();
     const backUp = async (phase: string): Promise<void> => {
-      await etcdctl(`put phase ${phase}`);
+      await run(`put phase ${phase}`);
       await release.backUp(phase);
       times.set(phase, new Date().toISOString());
     };
@@ -117,11 +117,11 @@ e2eTest(
     await writer.finish();
 
     await release.apply({});
-    await etcdctl('user delete application');
+    await run('user delete application');
     for (const [name, time] of [...times].toReversed()) {
       await release.apply({ restore: { name, time } });
-      assert.match(await etcdctl('get phase --print-value-only'), new RegExp(name));
-      assert.match(await etcdctl('user list'), /application/);
+      assert.match(await run('get phase --print-value-only'), new RegExp(name));
+      assert.match(await run('user list'), /application/);
     }
   },
 );

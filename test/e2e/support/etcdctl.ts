@@ -1,7 +1,7 @@
 /** Runs `etcdctl` as an etcd user. */
 import assert from 'node:assert/strict';
 import { bareContainer, barePod } from './bare-pod.ts';
-import type { TestCluster } from './test-cluster.ts';
+import type { ClusterRef, TestCluster } from './test-cluster.ts';
 
 /** etcd checks passwords with bcrypt, which takes seconds if several clusters share two CPU cores. */
 const COMMAND_TIMEOUT = '--command-timeout=30s';
@@ -14,7 +14,7 @@ export const ACCESS_DENIED = /permission denied|user name is empty|authenticatio
  * `NAME:PASSWORD`, or undefined to send no user.
  */
 export async function etcdctl(
-  cluster: TestCluster,
+  cluster: ClusterRef,
   user: string | undefined,
   args: readonly string[],
 ): Promise<string> {
@@ -33,10 +33,10 @@ export async function assertDenied(
   assert.match(stderr, ACCESS_DENIED);
 }
 
-function runEtcdctl({ space }: TestCluster, user: string | undefined, args: readonly string[]) {
+function runEtcdctl({ space, name }: ClusterRef, user: string | undefined, args: readonly string[]) {
   const userFlags = user === undefined ? [] : [`--user=${user}`];
   const command = commandWith('/etc/quorate/tls/client', 'localhost', [...userFlags, ...args]);
-  return space.kubectl.run(['exec', 'demo-0', '-c', 'etcd', '--', ...command]);
+  return space.kubectl.run(['exec', `${name}-0`, '-c', 'etcd', '--', ...command]);
 }
 
 /** Runs `etcdctl` in a separate Pod that mounts only the certificate of `user`, and returns its output. */
