@@ -206,7 +206,9 @@ function testRestores(): void {
 
       await release.uninstall();
       await kubectl.must(['delete', 'pvc,secret,configmap', `--selector=etcd.etcd.io/cluster=${NAME}`]);
-      await release.assertRefused({}, /Failed|failed/);
+      // Helm 3 does not look at the failed Job while it waits for the StatefulSet.
+      await release.assertRefused({}, /Failed|failed|deadline/, '--timeout=90s');
+      await kubectl.must(['wait', ...(await release.setupJobs()), '--for=condition=Failed', '--timeout=50s']);
       assert.match((await why(testbed)).details, /left over from an earlier cluster/);
       await release.apply({ restore: { name: 'rebuild' } });
       await stateIs('newer');
