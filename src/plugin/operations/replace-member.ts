@@ -40,9 +40,9 @@ export async function stopIfSafe(
   queries: MemberQueries,
   stop: () => Promise<void>,
 ): Promise<string | undefined> {
-  const [isServing, ...answers] = await Promise.all([member, ...others].map((name) => queries.serves(name)));
-  const serving = others.filter((_, index) => answers[index]);
   const asked = [member, ...others];
+  const [isServing, ...answers] = await Promise.all(asked.map((name) => queries.serves(name)));
+  const serving = others.filter((_, index) => answers[index]);
   const statuses = await Promise.all(asked.map((name) => queries.status(name)));
   const list = statuses[asked.indexOf(serving[0] ?? '')]?.members;
   if (list === undefined) {
