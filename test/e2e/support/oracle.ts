@@ -80,15 +80,15 @@ const LEADER_TRIES_MAX = 240;
 const LEADER_AGAIN_MS = 250;
 
 /**
- * Waits until the members and the status agree on the leader. The operator can lag on a busy machine, and a member can
- * lag if its node has just returned.
+ * Waits until the members and the status agree on the leader. The operator can lag on a busy machine. After a network
+ * partition, a member has no leader until TCP retransmits on its old connections, and cannot authenticate a client.
  */
 async function untilOneLeader(cluster: TestCluster): Promise<void> {
   const gateway = gatewayOf(cluster);
   for (let attempt = 1; ; attempt++) {
     const leaders: string[] = [];
     for (const { name } of cluster.pods()) {
-      leaders.push((await gateway.status(name)).leaderId);
+      leaders.push(await gateway.status(name).then(({ leaderId }) => leaderId, String));
     }
     const { leaderID } = cluster.status();
     if (leaderID !== undefined && leaders.every((each) => each === leaderID)) {
