@@ -227,8 +227,10 @@ e2eTest(
     await release.backUp('first');
     await assertUsage(testbed, NAME);
     await undoDeletion(testbed, NAME, api, []);
-    const logs = ['logs', '--selector=app.kubernetes.io/name=etcd-restore-keys', '--container=job'];
-    assert.match(await space.kubectl.must(logs), /backup stored/);
+    const backups = space.logs
+      .lines('job')
+      .filter(({ file, line }) => file.startsWith(`${NAME}-keys-`) && line['msg'] === 'backup stored');
+    assert.equal(backups.length, 1, 'only the restore that overwrites and deletes takes a backup');
     const { commands } = await pluginOf(testbed).json('usage', NAME);
     for (const command of [commands.compact, commands.defragment]) {
       await pluginOf(testbed).must(...command.split(' ').slice(2));
