@@ -141,7 +141,12 @@ export class Warnings {
   }
 }
 
-/** Returns the newest warning about an object, unless the component that reported it has recorded a later Event. */
+/** The StatefulSet controller records the Events about all Pods on their StatefulSet. */
+function podNamedIn(message: string): string | undefined {
+  return /\bPod (\S+) in StatefulSet /.exec(message)?.[1];
+}
+
+/** Returns the newest warning about an object, unless its component has recorded a later Event about the same subject. */
 export async function readNewestWarning(
   reader: Pick<ObjectReader, 'list'>,
   namespace: string,
@@ -160,7 +165,11 @@ export async function readNewestWarning(
     .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
     .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));
   const newest = events.find(
-    (event, index) => event.isWarning && !events.slice(0, index).some(({ by }) => by === event.by),
+    ({ isWarning, by, message }, index) =>
+      isWarning &&
+      !events
+        .slice(0, index)
+        .some((later) => later.by === by && podNamedIn(later.message) === podNamedIn(message)),
   );
   return newest === undefined ? undefined : { reason: newest.reason, message: newest.message, warned: true };
 }

@@ -20,6 +20,7 @@ type FakeEvent = {
   readonly uid?: string;
   readonly type?: 'Normal';
   readonly by?: string;
+  readonly message?: string;
 };
 
 /** A fake API server that selects Events by UID, as a real one does. */
@@ -40,7 +41,10 @@ class Events {
     return { kind: 'done', value: { items, resourceVersion: '1', continueToken: undefined } };
   }
 
-  #event({ reason, ageMs = 0, type, by = 'one' }: FakeEvent, index: number): AnyLiveObject {
+  #event(
+    { reason, ageMs = 0, type, by = 'one', message = `message of ${reason}` }: FakeEvent,
+    index: number,
+  ): AnyLiveObject {
     const lastTimestamp = new Date(this.clock.nowMs() - ageMs).toISOString();
     const metadata = { name: `event-${index}`, uid: `event-${index}`, resourceVersion: '1' };
     const source = { component: by };
@@ -48,7 +52,7 @@ class Events {
       metadata,
       type: type ?? 'Warning',
       reason,
-      message: `message of ${reason}`,
+      message,
       source,
       lastTimestamp,
     };
@@ -146,6 +150,29 @@ describe('the warning about a stuck object', () => {
     ]);
     await lookUp();
     assert.equal(reasonOf(), 'FailedCreate');
+  });
+
+  it('about one Pod of a StatefulSet is outdated only by a later Event about the same Pod', async () => {
+    const reasonAfter = async (reason: string, message: string) => {
+      const { lookUp, reasonOf } = setUp([
+        {
+          reason: 'FailedCreate',
+          ageMs: 5_000,
+          message: 'create Pod demo-4 in StatefulSet demo failed error: no',
+        },
+        { reason, message, type: 'Normal' },
+      ]);
+      await lookUp();
+      return reasonOf();
+    };
+    assert.deepEqual(
+      [
+        await reasonAfter('SuccessfulUpdate', 'update Pod demo-0 in StatefulSet demo successful'),
+        await reasonAfter('SuccessfulCreate', 'create Pod demo-1 in StatefulSet demo successful'),
+        await reasonAfter('SuccessfulCreate', 'create Pod demo-4 in StatefulSet demo successful'),
+      ],
+      ['FailedCreate', 'FailedCreate', undefined],
+    );
   });
 
   it('includes FailedBinding, although Kubernetes records it as a Normal Event', async () => {
