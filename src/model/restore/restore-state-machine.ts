@@ -112,7 +112,7 @@ function planPreparing(running: Running): RestoreAction {
 }
 
 function cutOverIfSafe(running: Running, request: RestoreRequest, job: ServingJob): RestoreAction {
-  const { active, cluster, isSafetyBackupRunning } = running;
+  const { active, cluster, isSafetyBackupRunning, safetyBackupProblem = '' } = running;
   const objection = active.kind === 'New' ? undefined : objectionToCutover(running, request, job);
   if (objection !== undefined) {
     // Volumes cannot grow while members are fenced, and a dry run reports what would block the restore.
@@ -136,8 +136,9 @@ function cutOverIfSafe(running: Running, request: RestoreRequest, job: ServingJo
   if (active.state === 'Preparing' && active.kind === 'Replace' && cluster.quorum === 'serving') {
     return enter(running, 'BackingUp');
   }
+  const backingUp = `Backing up the current data of ${cluster.name} before it is replaced. ${safetyBackupProblem}`;
   return active.state === 'BackingUp' && isSafetyBackupRunning
-    ? wait('BackingUp', `Backing up the current data of ${cluster.name} before it is replaced.`)
+    ? wait('BackingUp', backingUp.trim())
     : cutOver(running, job);
 }
 

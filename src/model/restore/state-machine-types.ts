@@ -119,6 +119,8 @@ export type RestoreFacts = {
   readonly job: JobFacts;
   /** Whether the state BackingUp still has to wait. */
   readonly isSafetyBackupRunning: boolean;
+  /** Why the running safety backup makes no progress. */
+  readonly safetyBackupProblem?: string | undefined;
 };
 
 /** One compare-and-swap of the ConfigMap. Omitted parts do not change. */

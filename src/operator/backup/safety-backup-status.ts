@@ -1,10 +1,12 @@
 /** Evaluates a safety backup (before an upgrade or restore) or a final backup (before deletion). Pure. */
 
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { failedAttemptOf } from './diagnose-stuck-backup-pods.ts';
 
 export type SafetyBackupStatus =
   | { readonly kind: 'complete' }
-  | { readonly kind: 'under-way' }
+  /** `problem` says why the backup cannot start, or why its last attempt failed. */
+  | { readonly kind: 'under-way'; readonly problem?: string }
   /** The waiting operation proceeds without the backup. `why` is a clause. */
   | { readonly kind: 'given-up'; readonly why: string };
 
@@ -23,8 +25,9 @@ export function safetyBackupStatusOf(
   if (phase === 'Failed') {
     return { kind: 'given-up', why: message };
   }
+  const failed = failedAttemptOf({ conditions });
   return nowMs - createdAtMs < SAFETY_BACKUP_MS_MAX
-    ? { kind: 'under-way' }
+    ? { kind: 'under-way', ...(failed && { problem: failed.message }) }
     : {
         kind: 'given-up',
         why: `the backup did not complete within ${SAFETY_BACKUP_MS_MAX / 60_000} minutes: ${message}`,

@@ -77,8 +77,7 @@ export async function gatherFacts(
     facts: {
       ...facts,
       job: await observeRestoreJob(deps, { restore, active, resolved, nowMs: observed.nowMs }, signal),
-      isSafetyBackupRunning:
-        !restore.isDeleted && (await isSafetyBackupRunning(deps, observed, active, signal)),
+      ...(restore.isDeleted ? {} : await safetyBackupFacts(deps, observed, active, signal)),
     },
     running: { restore, resolved },
   };
@@ -131,14 +130,14 @@ function sourceOf({ survivor }: Transaction, { formation }: StoredState) {
 }
 
 /** Starts the safety backup if a store is known. If that backup fails, the old data still stays on the volumes. */
-async function isSafetyBackupRunning(
+async function safetyBackupFacts(
   deps: RestoreDeps,
   observed: ClusterObservation,
   { state, uid }: Transaction,
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<Partial<RestoreFacts>> {
   if (state !== 'BackingUp') {
-    return false;
+    return {};
   }
   const { namespace, name: cluster, nowMs } = observed;
   const operationId = operationIdOf('before-restore', uid);
@@ -147,5 +146,7 @@ async function isSafetyBackupRunning(
     { namespace, cluster, operationId, templateName: undefined, isBeforeRestore: true, nowMs },
     signal,
   );
-  return backup?.kind === 'under-way';
+  return backup?.kind === 'under-way'
+    ? { isSafetyBackupRunning: true, safetyBackupProblem: backup.problem }
+    : {};
 }

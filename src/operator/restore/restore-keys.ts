@@ -177,7 +177,11 @@ async function backUpFirst(
     return undefined;
   }
   if (backup?.kind === 'under-way') {
-    return { reason: 'BackingUp', message: 'Backing up the cluster before keys are overwritten or deleted.' };
+    return {
+      reason: 'BackingUp',
+      message:
+        `Backing up the cluster before keys are overwritten or deleted. ${backup.problem ?? ''}`.trim(),
+    };
   }
   const why = backup?.why ?? 'no scheduled EtcdBackup says where to store it';
   const message = `Nothing was changed, because the cluster could not be backed up first: ${why.replace(/\.$/, '')}. Repair the backups, or restore only the missing keys.`;

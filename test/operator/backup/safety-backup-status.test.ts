@@ -18,6 +18,16 @@ describe('a safety or final backup', () => {
     assert.deepEqual(safetyBackupStatusOf({ phase: 'Completed' }, CREATED_MS, until), { kind: 'complete' });
   });
 
+  it('passes on why it is stuck to the operation that waits for it', () => {
+    const statusWith = (reason: string, message: string) => {
+      const ready = { type: 'Ready', status: 'False', lastTransitionTime: '2026-01-01T00:00:00Z' } as const;
+      const conditions = [{ ...ready, reason, message }];
+      return safetyBackupStatusOf({ phase: 'Pending', conditions }, CREATED_MS, CREATED_MS);
+    };
+    assert.deepEqual(statusWith('PodWaits', 'No quota.'), { kind: 'under-way', problem: 'No quota.' });
+    assert.deepEqual(statusWith('Running', 'Uploading.'), { kind: 'under-way' });
+  });
+
   it('is abandoned with its error message once it has failed', () => {
     const ready = { type: 'Ready', status: 'False', reason: 'X', message: 'No such bucket.' } as const;
     const conditions = [{ ...ready, lastTransitionTime: '2026-01-01T00:00:00Z' }];

@@ -73,6 +73,6 @@ export async function backUpBeforeUpgrade(
   }
 
   requeueAt(nowMs + POLL_MS);
-  const message = `Waiting for the safety backup (EtcdBackup ${safetyBackupName(name, operationId)}) to complete before upgrading to 3.${to.minor}.`;
-  return { reason: 'BackingUp', message };
+  const message = `Waiting for the safety backup (EtcdBackup ${safetyBackupName(name, operationId)}) to complete before upgrading to 3.${to.minor}. ${backup.problem ?? ''}`;
+  return { reason: 'BackingUp', message: message.trim() };
 }

@@ -126,7 +126,10 @@ async function backUpSource(context: StepContext, signal: AbortSignal): Promise<
     case 'complete':
       return undefined;
     case 'under-way':
-      return { reason: 'BackingUp', message: `Waiting for EtcdBackup ${name} to back up the source.` };
+      return {
+        reason: 'BackingUp',
+        message: `Waiting for EtcdBackup ${name} to back up the source. ${backup.problem ?? ''}`.trim(),
+      };
     case 'given-up':
       return {
         reason: 'BackupMissing',
