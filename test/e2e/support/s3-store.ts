@@ -16,6 +16,8 @@ export async function startS3Store(testbed: Testbed): Promise<object> {
   const { backstage, kubectl } = testbed;
   const command = ['versitygw', '--port', `:${PORT}`, '--access', S3_CREDENTIALS.accessKey];
   const pod = barePod(NAME, {
+    // The store returns with its data after a test has stopped its node.
+    restartPolicy: 'Always',
     containers: [
       {
         ...bareContainer(NAME, S3_IMAGE, [
