@@ -7,7 +7,12 @@ export type RealApiClient = AsyncDisposable & {
   /** Sends a request. A string `body` is sent as YAML, and any other body as JSON. */
   send(method: Method, path: string, body?: unknown, options?: RequestOptions): Promise<RealApiAnswer>;
   /** Watches the list at `path` until an object matches, and returns that object. */
-  until(path: string, matches: (object: unknown) => boolean, signal?: AbortSignal): Promise<unknown>;
+  until(
+    path: string,
+    matches: (object: unknown) => boolean,
+    signal?: AbortSignal,
+    timeoutMs?: number,
+  ): Promise<unknown>;
 };
 
 type RequestOptions = {
@@ -41,9 +46,9 @@ export function createRealApiClient(server: {
     method: Method,
     path: string,
     body: string | null,
-    options: RequestOptions & { contentType: string },
+    options: RequestOptions & { contentType: string; timeoutMs?: number | undefined },
   ) => {
-    const deadline = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+    const deadline = AbortSignal.timeout(options.timeoutMs ?? REQUEST_TIMEOUT_MS);
     const { signal, contentType, user, accept = 'application/json' } = options;
     const headers = {
       authorization: `Bearer ${server.token}`,
@@ -72,8 +77,8 @@ export function createRealApiClient(server: {
         warnings: typeof warning === 'string' ? [warning] : warning,
       };
     },
-    until: async (path, matches, signal) => {
-      const options = { signal, contentType: 'application/json' };
+    until: async (path, matches, signal, timeoutMs) => {
+      const options = { signal, timeoutMs, contentType: 'application/json' };
       const answer = await call('GET', `${path}?watch=true`, null, options);
       for await (const line of linesOf(answer.body)) {
         const object = valueAt(parsed(line), 'object');

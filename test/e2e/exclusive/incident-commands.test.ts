@@ -122,6 +122,7 @@ async function undoDeletion(
     PATH,
     (object: AnyModel) => seen.add(object.metadata.name).size > CONFIG_MAPS,
     testbed.signal,
+    OPTIONS.minutes * 60_000,
   );
   informed.catch(() => undefined);
 
