@@ -252,6 +252,9 @@ describe('a volume', () => {
     const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
     const record = async () => valueAt((await testbed.client().send('GET', path)).body, 'data.record');
     const recorded = await record();
+    const set = pathIn(cluster, STATEFUL_SET, 'demo');
+    const spec = async () => valueAt((await testbed.client().send('GET', set)).body, 'spec');
+    const applied = await spec();
     const before = watched.calls.length;
     for (const pod of ['demo-1', 'demo-2']) {
       await removeWithVolume(cluster, pod);
@@ -263,8 +266,11 @@ describe('a volume', () => {
       .filter((call) => call.namespace === namespace && isWrite(call))
       .filter(({ verb, kind }) => verb !== 'applyStatus' && kind !== 'Event')
       // The operator records the applied indexes in the same ConfigMap as the formation record.
-      .filter(({ verb, name }) => verb !== 'update' || name !== 'demo-formation');
+      .filter(({ verb, name }) => verb !== 'update' || name !== 'demo-formation')
+      // The Pods can be ready before their agents have reported, and the operator then annotates the StatefulSet later.
+      .filter(({ verb, kind }) => verb !== 'apply' || kind !== 'StatefulSet');
     assert.deepEqual(writes, []);
+    assert.deepEqual(await spec(), applied);
     assert.equal(await record(), recorded);
   });
 });
