@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { get } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { POD, type ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_CLUSTER, ETCD_RESTORE } from '../../../src/api/custom-resource-kinds.ts';
@@ -313,11 +314,20 @@ export class KubeTarget implements Target {
 /** Whether etcd accepts plain text, by Pod UID. A Pod keeps its configuration. */
 const plainTextOfPods = new Map<string, boolean | undefined>();
 
+/** A member has no leader for a few milliseconds while the leadership is transferred. */
+const LEADER_TRANSFER_MS = 100;
+
 /** etcd's own health check is a linearizable read. */
+async function isHealthy(host: string): Promise<boolean | undefined> {
+  const check = (): Promise<boolean | undefined> => responds(host, PORTS.metrics, '/health');
+  const first = await check();
+  return first === false ? delay(LEADER_TRANSFER_MS).then(check) : first;
+}
+
 async function probe(pod: AnyModel): Promise<Member> {
   const { podIP: host, containerStatuses = [] } = pod.status;
   const runs = containerStatuses.some(({ name, state }: AnyModel) => name === 'etcd' && state.running);
-  if (host === undefined || !runs || !(await responds(host, PORTS.metrics, '/health'))) {
+  if (host === undefined || !runs || !(await isHealthy(host))) {
     return { pod, serves: false };
   }
   const acceptsPlainText =
