@@ -123,8 +123,8 @@ e2eTest(
     }
     await backUp(cluster, 'large');
     await plugin('shell demo -- del --prefix large/');
-    await plugin('pause demo');
-    const patch = JSON.stringify({ spec: { etcd: { quotaBackendBytes: '64Mi' } } });
+    // The pause keeps the larger quota from reaching etcd.
+    const patch = JSON.stringify({ spec: { pause: true, etcd: { quotaBackendBytes: '64Mi' } } });
     await space.kubectl.must(['patch', 'etcdcluster', 'demo', '--type=merge', '--patch', patch]);
     const spec = { ...REPLACE, restoreType: 'Keys', backupName: 'large', keys: { prefix: 'large/' } };
     for (const expected of [/the quota leaves/, /failed with reason .* never runs twice/]) {
