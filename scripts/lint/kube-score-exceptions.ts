@@ -44,6 +44,17 @@ export const KUBE_SCORE_EXCEPTIONS: readonly KubeScoreException[] = [
       'The policy is opt-in in the chart (networkPolicy.enabled), because the address of the API server is not known in advance.',
   },
   {
+    check: 'networkpolicy-targets-pod',
+    finding: /^NetworkPolicy\/demo\.jobs /,
+    reason: 'The policy selects the Pods of backup and restore Jobs, which are created later.',
+  },
+  {
+    check: 'container-security-context-user-group-id',
+    finding: /^Deployment\//,
+    reason:
+      'The image sets user and group 65532. The Pod sets neither, so that a platform such as OpenShift can assign them.',
+  },
+  {
     check: 'deployment-replicas',
     finding: /^Deployment\//,
     reason:

@@ -131,6 +131,7 @@ describe('a release', () => {
         ? ['krew.yaml', `kubectl-etcd-${VERSION}.tar.gz`]
         : []),
       'licences.txt',
+      'network-policy.yaml',
       'prometheus-operator.yaml',
       `quorate-${VERSION}-image.tar`,
       `quorate-${VERSION}.tgz`,
