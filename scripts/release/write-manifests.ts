@@ -5,7 +5,7 @@ import type { Release } from './release.ts';
 
 const CRDS = join('manifests', 'crd');
 
-/** Writes the manifests for `kubectl apply`: install.yaml, admission.yaml, and crds.yaml with only the CRDs. */
+/** Writes the manifests for `kubectl apply`: those that are rendered from the chart, and crds.yaml with only the CRDs. */
 export async function writeManifests({ root, folder, helm }: Release): Promise<void> {
   for (const [path, text] of await renderInstall(root, helm)) {
     await writeFile(join(folder, basename(path)), text);
