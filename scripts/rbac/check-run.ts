@@ -47,8 +47,8 @@ const EXPECTED_DENIALS: PermissionExceptions = {
     'a cluster requests TLS in a namespace that has not granted the operator access to Secrets (SecretsForbidden)',
 };
 
-/** A test runs the plugin with this ServiceAccount, in place of a user. */
-const PLUGIN_USER_ACCOUNT = /:plugin-user$/;
+/** Tests create these ServiceAccounts: one runs the plugin in place of a user, and one the operator of a built release. */
+const TEST_ACCOUNT = /:(plugin-user|released-operator)$/;
 
 /** The names of all clusters and of their namespaces are normalized to this name, so that one Role represents them all. */
 const CLUSTER = 'demo';
@@ -65,7 +65,7 @@ export function checkRunPermissions(audited: AuditedRun): PermissionReport {
   const known = (call: AuditedCall): boolean =>
     call.account === operator?.account ||
     CHART_JOB_ACCOUNT.test(call.account) ||
-    PLUGIN_USER_ACCOUNT.test(call.account) ||
+    TEST_ACCOUNT.test(call.account) ||
     asAgentCall(call, isTestNamespace) !== undefined ||
     ofJob(call, isTestNamespace) !== undefined;
   const unknownCalls = calls.filter(
