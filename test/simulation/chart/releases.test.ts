@@ -3,8 +3,9 @@ import { describe, it } from 'node:test';
 import { runBatch, violationsIn } from '../operator/run-batch.ts';
 import { STORIES } from './stories.ts';
 
-/** The shard `chart-simulation` runs more seeds. */
+/** The shard `simulations` runs more seeds. */
 const FACTOR = Number(process.env['SIM_CHART_FACTOR'] ?? 1);
+const timeout = FACTOR * 300_000;
 
 const EXPECTED = [
   'Fencing',
@@ -30,7 +31,7 @@ const EXPECTED = [
 ];
 
 describe('simulated releases of the etcd chart', { concurrency: 2 }, () => {
-  it('keep their invariants in each story', async () => {
+  it('keep their invariants in each story', { timeout }, async () => {
     const names = Object.keys(STORIES);
     const results = await runBatch({
       firstSeed: 1,
@@ -48,7 +49,7 @@ describe('simulated releases of the etcd chart', { concurrency: 2 }, () => {
     );
   });
 
-  it('keep their invariants in random stories, and repeat a run exactly', async () => {
+  it('keep their invariants in random stories, and repeat a run exactly', { timeout }, async () => {
     const results = await runBatch({ firstSeed: 1, runs: 4 * FACTOR ** 3, stories: [] });
     assert.deepEqual(violationsIn(results, 'chart/replay.ts'), []);
     assert.deepEqual(await runBatch({ firstSeed: 4, runs: 1, stories: [] }), results.slice(3, 4));

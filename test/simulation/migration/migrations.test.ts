@@ -6,10 +6,11 @@ import { runBatch, violationsIn } from '../operator/run-batch.ts';
 const RUNS = { agents: 30, operator: 16 };
 /** Multiplies the number of runs, for the shard. */
 const FACTOR = Number(process.env['SIM_MIGRATION_FACTOR'] ?? 1);
+const timeout = FACTOR * 300_000;
 
 describe('simulated migrations', { concurrency: 2 }, () => {
   for (const migration of ['agents', 'operator'] as const) {
-    it(`keep their invariants and end, in the simulator of the ${migration}`, async (t) => {
+    it(`keep their invariants and end, in the simulator of the ${migration}`, { timeout }, async (t) => {
       const results = await runBatch({ firstSeed: 1, runs: RUNS[migration] * FACTOR, migration });
       assert.deepEqual(violationsIn(results, `migration/replay.ts ${migration}`), []);
       const seen = new Set(results.flatMap((result) => result.seen));
