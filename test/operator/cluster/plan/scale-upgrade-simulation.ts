@@ -17,8 +17,8 @@ type Pod = {
   readonly uid: string;
   readonly revision: string;
   readonly version: string;
-  /** A Pod starts, or catches up as a learner, in one tick and serves in the next. */
-  state: 'made' | 'stuck' | 'learning' | 'serving';
+  /** A Pod starts, or catches up as a learner, in one tick and serves in the next. A new member waits for a leader. */
+  state: 'made' | 'waiting' | 'stuck' | 'learning' | 'serving';
 };
 
 const TICK_MS = 1_000;
@@ -144,6 +144,15 @@ export class ScaleUpgradeSimulation {
         pod.state === 'stuck' ? { reason: 'ImagePullBackOff', message: 'There is none.' } : undefined;
       return { ...facts, ready: false, etcdRuns: pod.state === 'made', problem, agent: { kind: 'never' } };
     }
+    if (pod.state === 'waiting') {
+      const status = { ...anAgentStatus({ ordinal, stage: 'gated', hasData: false }), podUid: pod.uid };
+      const etcd = { ...status.etcd, state: 'at-gate', memberId: null, leaderId: null } as const;
+      return {
+        ...facts,
+        ready: false,
+        agent: anAgentReport({ ...status, etcd, members: [] }, nowAt(this.#ticks)),
+      };
+    }
     const status = anAgentStatus({
       ordinal,
       version: pod.version,
@@ -198,7 +207,7 @@ export class ScaleUpgradeSimulation {
       if (pod.state === 'learning') {
         pod.state = 'serving';
         this.#voters.add(ordinal);
-      } else if (pod.state === 'made') {
+      } else if (pod.state === 'made' || pod.state === 'waiting') {
         if (!this.#isFormed && ordinal === 0) {
           this.#isFormed = true;
           this.#voters.add(0);
@@ -225,7 +234,7 @@ export class ScaleUpgradeSimulation {
       return 'serving';
     }
     if (this.#serving().length === 0) {
-      return 'made';
+      return 'waiting';
     }
     return isOld || minor > this.#clusterMinor + 1 ? 'stuck' : 'learning';
   }
