@@ -93,6 +93,8 @@ export async function startForeignEtcd(
   const flags = [
     `--endpoints=${urls[0]}`,
     '--command-timeout=30s',
+    // A new member can pass /health seconds before it accepts clients. With a password, etcdctl waits only for this timeout.
+    '--dial-timeout=30s',
     ...Object.entries(access).map(([key, value]) => `--${key.toLowerCase()}=${value}`),
   ];
   const etcdctl = (...args: string[]) =>
