@@ -19,15 +19,20 @@ e2eTest(
     await space.kubectl.must(['delete', 'statefulset', 'etcd', '--cascade=foreground']);
     writeFileSync(join(folder, 'snapshot.bin'), await readFromVolume(testbed, 'db-2026-12-20_02-00'));
     const restore = 'kubectl etcd restore saved --new --from-file snapshot.bin --template cluster.json --yes';
+    const writeTemplate = (security: object) =>
+      writeFileSync(
+        join(folder, 'cluster.json'),
+        manifestOf({ spec: { size: 1, security: { networkPolicy: true, ...security } } }),
+      );
 
-    writeFileSync(join(folder, 'cluster.json'), manifestOf({ spec: { size: 1 } }));
+    writeTemplate({});
     const refusal = await runCommands(testbed, `! ${restore}`);
     assert.match(refusal, /Uploading snapshot.bin: 100%/);
     assert.match(refusal, /"keepRootPassword":true.* to spec\.clusterTemplate\.security\.auth/);
     await space.view.until('the empty cluster is deleted', () => space.view.clusters().length === 0);
 
     const auth = { enabled: true, unmanaged: 'Keep', keepRootPassword: true, allowPlainText: true } as const;
-    writeFileSync(join(folder, 'cluster.json'), manifestOf({ spec: { size: 1, security: { auth } } }));
+    writeTemplate({ auth });
     await runCommands(testbed, restore);
     const asRoot = (...args: string[]) =>
       space.kubectl.must([

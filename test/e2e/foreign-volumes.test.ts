@@ -37,6 +37,7 @@ e2eTest(
     await run('Stop the old cluster');
     await run('Create the EtcdCluster');
     const cluster = clusterOf(testbed, testbed.space, NAME);
+    await cluster.edit({ security: { networkPolicy: true } });
     await view.until('the cluster refuses to start empty', () =>
       view.cluster(NAME)?.status?.conditions?.some(({ reason }) => reason === 'SimilarVolumesFound'),
     );
