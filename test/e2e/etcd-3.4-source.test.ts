@@ -8,6 +8,7 @@ import { e2eTest } from './support/e2e-test.ts';
 import { PLAIN_SET, startForeignEtcd } from './support/foreign-etcd.ts';
 import { runCommands } from './support/manual-page.ts';
 import { assertMoved, membershipOf, planByPage, readFromVolume, TARGET } from './support/migration-steps.ts';
+import { manifestOf } from './support/test-cluster.ts';
 import { startClients } from './support/unchanged-clients.ts';
 
 e2eTest(
@@ -36,7 +37,11 @@ e2eTest(
     await assertMoved(testbed, before.clusterId, clients);
 
     writeFileSync(join(folder, 'saved.gz'), await readFromVolume(testbed, 'saved.db'));
-    await runCommands(testbed, 'kubectl etcd restore saved --new --from-file saved.gz --yes');
+    writeFileSync(join(folder, 'cluster.json'), manifestOf({ spec: { security: { networkPolicy: true } } }));
+    await runCommands(
+      testbed,
+      'kubectl etcd restore saved --new --from-file saved.gz --template cluster.json --yes',
+    );
     assert.match(await runCommands(testbed, 'kubectl etcd shell saved -- get greeting'), /hello/);
   },
 );

@@ -49,6 +49,10 @@ const PODS_PER_PAGE = 20;
 /** A Pod replaces its predecessor's report within seconds of starting. */
 const FIRST_REPORT_MS_MAX = 120_000;
 
+const AWAITING_REPORT =
+  'The Pod of the restore Job is running, but has not reported yet. If this persists, check that it can reach the API server. ' +
+  'In a namespace that denies traffic by default, set security.networkPolicy to true for the cluster.';
+
 export async function observeRestoreJob(
   { reader }: RestoreDeps,
   subject: JobSubject,
@@ -192,14 +196,17 @@ function workingProgressOf(
   if (report?.isError === true) {
     return working(report.reason, `${report.message} The Job will retry.`);
   }
-  // A Pod that cannot reach the API server reports only in its termination message.
+  if (data === undefined && report !== undefined) {
+    return working(report.reason, report.message);
+  }
+
+  // A Pod that cannot reach the API server reports only in its termination message, which is deleted with a work volume.
   const exit = report ? undefined : pods.map((pod) => readJobPod(pod).exit?.problem).find(Boolean);
   if (exit !== undefined) {
     return working('PodWaits', `The restore Job failed, and will retry: ${exit.message}`);
   }
-  return data === undefined && report !== undefined
-    ? working(report.reason, report.message)
-    : working('PodWaits', 'Waiting for a Pod of the restore Job to start.');
+  const isRunning = pods.some((pod) => readyConditionOf(pod) !== undefined);
+  return working('PodWaits', isRunning ? AWAITING_REPORT : 'Waiting for a Pod of the restore Job to start.');
 }
 
 function isServing(pod: LiveObject<Pod>, { podUID, url }: RestoredData): boolean {
