@@ -104,6 +104,8 @@ export async function startClients(
 }
 
 function commandsOf(lease: string, revision: string, hasBash = false) {
+  // This timeout also limits the login and the first renewal, which wait until the NetworkPolicies admit the new Pod.
+  const etcdctl = ['etcdctl', '--dial-timeout=20s'];
   return hasBash
     ? {
         shell: ['bash'],
@@ -111,10 +113,9 @@ function commandsOf(lease: string, revision: string, hasBash = false) {
         watch: ['bash', '-c', RESUMING.watch, revision],
       }
     : {
-        shell: ['etcdctl', 'watch', '--interactive'],
-        // This timeout also limits the first renewal, which waits until the NetworkPolicies admit the new Pod.
-        lease: ['etcdctl', '--dial-timeout=20s', 'lease', 'keep-alive', lease],
-        watch: ['etcdctl', 'watch', '--prefix', '/w/', `--rev=${revision}`],
+        shell: [...etcdctl, 'watch', '--interactive'],
+        lease: [...etcdctl, 'lease', 'keep-alive', lease],
+        watch: [...etcdctl, 'watch', '--prefix', '/w/', `--rev=${revision}`],
       };
 }
 
