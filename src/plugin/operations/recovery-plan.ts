@@ -50,7 +50,9 @@ export function planRecovery(
 
   const seen = quorumLoss === undefined ? (lost?.message ?? '') : describeQuorumLoss(quorumLoss).join(' ');
   if (options.from === 'Survivor' && quorumLoss?.canRecoverFromSurvivor === false) {
-    return needless(`${name} has no surviving member that a recovery can use. ${seen} Use --from-backup.`);
+    return needless(
+      `No surviving member of ${name} that a recovery can use is responding. ${seen} If a Pod with data is restarting, wait for it, and try again. Otherwise, use --from-backup.`,
+    );
   }
   const loss =
     quorumLoss?.cause === 'DataCopied' && options.from === 'Survivor'

@@ -197,9 +197,12 @@ e2eTest(
     await testbed.operator.start();
 
     const [recover = ''] = await untilMessage(testbed, /migration has stopped.*returned empty/);
+    await view.until('the Pod of the learner is replaced', () => {
+      const pod = view.pod(`${TARGET}-0`);
+      return pod?.uid !== learner && pod?.phase === 'Running';
+    });
     await view.until('a survivor is offered', () => cluster.status().quorumLoss?.canRecoverFromSurvivor);
     assert.equal(cluster.status().phase, 'Failed');
-    await view.until('the learner is stopped', () => view.pod(`${TARGET}-0`)?.uid !== learner);
     await runCommands(testbed, `${recover} --yes`);
     await untilMessage(testbed, /recovery has ended the migration/);
     await cluster.untilSettled({ size: 3 }, 300_000);

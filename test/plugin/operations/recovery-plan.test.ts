@@ -34,6 +34,12 @@ test('no recovery is planned if the cluster has a quorum, has no conditions yet,
   }
 });
 
+test('a backup is not the only advice while no survivor responds', () => {
+  const silent = { ...quorumLoss, survivors: [], canRecoverFromSurvivor: false };
+  const { cluster } = anExamination({ status: { conditions, quorumLoss: silent } });
+  assert.match(JSON.stringify(planRecovery(cluster, { from: 'Survivor' })), /is restarting.*--from-backup/);
+});
+
 test('a recovery works with an older operator that does not write quorumLoss', () => {
   const { cluster } = anExamination({ status: { generation: 3, conditions } });
   assert.partialDeepStrictEqual(planRecovery(cluster, { from: 'Survivor' }), { recovery: { generation: 4 } });

@@ -124,7 +124,9 @@ function remedyOf(observed: ObservedCluster): string {
     'The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost.',
     ...warning,
     ...survivorAdvice(loss, command),
-    loss.survivors?.length === 0 ? restoreAdvice(observed, recovery) : backupAdvice(observed),
+    ...(loss.survivors?.length === 0
+      ? [...unknownDataAdvice(observed), restoreAdvice(observed, recovery)]
+      : [backupAdvice(observed)]),
   ].join(' ');
 }
 
@@ -181,6 +183,17 @@ function survivorAdvice(
     : [
         'Do not delete the surviving Pods: their storage is ephemeral, and their agents are too old to support a recovery. Save their data with etcdctl snapshot save.',
       ];
+}
+
+/** A Pod that restarts is not listed as a survivor, and the Pod of a learner is not listed as lost either. */
+function unknownDataAdvice(observed: ObservedCluster): readonly string[] {
+  const names = observed.pods
+    .filter((pod) => pod.deleting || freshStatus(observed, pod) === undefined)
+    .map(({ name }) => name)
+    .filter((name) => describeLostData(observed, name) === undefined);
+  return names.length === 0
+    ? []
+    : [`The data of ${names.join(', ')} is not known yet. If a Pod is restarting, wait for it.`];
 }
 
 /** Returns the command for a cluster without a survivor. Only the plugin looks for one-time backups. */
