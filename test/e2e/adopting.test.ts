@@ -16,6 +16,14 @@ const SIZE = 3;
 const VERSION = { major: 3, minor: 6, patch: 16 } as const;
 const PODS_END_SECONDS = 90;
 
+/** The namespace denies traffic by default. */
+const UNMANAGED_POLICY = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: { name: 'unmanaged' },
+  spec: { podSelector: { matchLabels: { app: NAME } }, ingress: [{}], egress: [{}] },
+};
+
 const WARNINGS: readonly WarningPattern[] = [
   { about: 'EtcdCluster/demo', reason: 'NameTaken' },
   { about: 'EtcdCluster/demo', reason: 'ClusterFailed' },
@@ -27,12 +35,8 @@ e2eTest(
   { minutes: 10 },
   async (testbed) => {
     const { space } = testbed;
-    for (const object of plainEtcd({
-      name: NAME,
-      namespace: space.namespace,
-      size: SIZE,
-      version: VERSION,
-    })) {
+    const unmanaged = plainEtcd({ name: NAME, namespace: space.namespace, size: SIZE, version: VERSION });
+    for (const object of [UNMANAGED_POLICY, ...unmanaged]) {
       await space.kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(object) });
     }
     const pods = (): readonly string[] =>
