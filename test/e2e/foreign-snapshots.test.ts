@@ -25,6 +25,7 @@ async function allowBlockedJob(testbed: Testbed): Promise<void> {
     check: (restore) => /has not reported.*security\.networkPolicy/.test(JSON.stringify(restore)),
   });
   await clusterOf(testbed, space, 'saved').edit({ security: { networkPolicy: true } });
+  await space.kubectl.must(['delete', 'job', `${name}-restore`]);
 }
 
 e2eTest(

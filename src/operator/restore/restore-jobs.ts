@@ -51,7 +51,8 @@ const FIRST_REPORT_MS_MAX = 120_000;
 
 const AWAITING_REPORT =
   'The Pod of the restore Job is running, but has not reported yet. If this persists, check that it can reach the API server. ' +
-  'In a namespace that denies traffic by default, set security.networkPolicy to true for the cluster.';
+  'If the namespace denies traffic by default, set spec.security.networkPolicy of the EtcdCluster to true, and delete the Job, which is then created again. ' +
+  'If the EtcdCluster does not exist yet, set that field in its template, and start another restore.';
 
 export async function observeRestoreJob(
   { reader }: RestoreDeps,
