@@ -99,7 +99,7 @@ export type Decision = DecisionBase &
       } & MaybeUnannounced)
     | { readonly kind: 'remove-lost-identity'; readonly memberId: EtcdId; readonly leaderUrl: string }
     | { readonly kind: 'promote-self'; readonly memberId: EtcdId; readonly leaderUrl: string }
-    | { readonly kind: 'remove-orphan'; readonly memberId: EtcdId; readonly leaderUrl: string }
+    | { readonly kind: 'remove-orphan'; readonly memberId: EtcdId; readonly voterUrl: string }
     | {
         readonly kind: 'correct-peer-url';
         readonly memberId: EtcdId;

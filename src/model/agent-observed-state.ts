@@ -125,8 +125,8 @@ export type DecisionHistory = {
    * times.
    */
   readonly startDefrag: { readonly fromBytes: number; readonly isRepeated: boolean } | null;
-  /** Since when this member has been requesting its registration. Null if its last decision was anything else. */
-  readonly registeringSinceMs: number | null;
+  /** Since when this member has been requesting its registration or a removal. Null after any other decision. */
+  readonly requestingSinceMs: number | null;
   /** Since when the local etcd has been the leader. Null if it is not the leader. */
   readonly leadingSinceMs: number | null;
   /** Since when etcd has reported the CORRUPT alarm. Null if there is no alarm. */

@@ -196,7 +196,7 @@ export function removesUnreachable(view: MemberView): Decision {
     (member) => member.id !== self && member.contact.kind !== 'answers',
   );
   return decision.reason === 'MemberUnhealthy' && leader !== undefined && unreachable !== undefined
-    ? { ...MUTANT_FIELDS, kind: 'remove-orphan', memberId: unreachable.id, leaderUrl: leader.clientUrl }
+    ? { ...MUTANT_FIELDS, kind: 'remove-orphan', memberId: unreachable.id, voterUrl: leader.clientUrl }
     : decision;
 }
 

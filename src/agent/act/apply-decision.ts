@@ -285,10 +285,12 @@ function sendMembershipCall(
       );
     }
     case 'remove-lost-identity':
-    case 'remove-orphan':
+    case 'remove-orphan': {
+      const url = decision.kind === 'remove-orphan' ? decision.voterUrl : decision.leaderUrl;
       return deps.membershipCalls.count('MemberRemove', { memberId: decision.memberId }, () =>
-        deps.members.remove(decision.leaderUrl, decision.memberId, signal),
+        deps.members.remove(url, decision.memberId, signal),
       );
+    }
   }
 }
 

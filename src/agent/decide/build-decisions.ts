@@ -16,23 +16,6 @@ export function stayOut(reason: Reason, message: string): Decision {
   return { kind: 'stay-out', stage: 'out', reason, message };
 }
 
-/** Returns the decision to remove another member from the cluster. */
-export function removeMember(
-  memberId: EtcdId,
-  { leader }: Quorum,
-  reason:
-    | 'OrphanedMember'
-    | 'LearnerNeverStarted'
-    | 'LearnerSilent'
-    | 'HashMismatch'
-    | 'MigrationTurn'
-    | 'LeavingSource'
-    | 'SourceMemberStopped',
-  message: string,
-): DecisionOf<'remove-orphan'> {
-  return { kind: 'remove-orphan', stage: 'serving', reason, message, memberId, leaderUrl: leader.clientUrl };
-}
-
 /** Returns the decision of the leader's agent to transfer leadership to `target`. */
 export function decideLeadershipTransfer(
   { leader }: Quorum,

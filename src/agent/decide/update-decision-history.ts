@@ -23,7 +23,7 @@ export function emptyHistory(nowMs: number): DecisionHistory {
     replacesMember: false,
     unhashedStart: null,
     startDefrag: null,
-    registeringSinceMs: null,
+    requestingSinceMs: null,
     leadingSinceMs: null,
     corruptSinceMs: null,
     defragmented: new Map(),
@@ -46,8 +46,10 @@ export function updateHistory(view: MemberView, decision: Decision): DecisionHis
       decision.reason === 'LostIdentity' || (history.replacesMember && decision.stage !== 'serving'),
     unhashedStart: unhashedStart(view, decision),
     startDefrag: startDefragAfter(view, decision),
-    registeringSinceMs:
-      decision.kind === 'join-as-learner' ? (history.registeringSinceMs ?? view.nowMs) : null,
+    requestingSinceMs:
+      decision.kind === 'join-as-learner' || decision.kind === 'remove-orphan'
+        ? (history.requestingSinceMs ?? view.nowMs)
+        : null,
     leadingSinceMs: trueSince(view, isLocalEtcdLeader(view), history.leadingSinceMs),
     // The next alarm needs its own hash comparison, even if etcd is never observed without an alarm in between.
     corruptSinceMs:

@@ -114,9 +114,12 @@ describe('a membership change', () => {
     assert.deepEqual(await act(t, { ...BECAUSE, kind: 'hand-over', target: memberId(1), leaderUrl }), {
       kind: 'done',
     });
-    assert.deepEqual(await act(t, { ...BECAUSE, kind: 'remove-orphan', memberId: memberId(2), leaderUrl }), {
-      kind: 'done',
-    });
+    assert.deepEqual(
+      await act(t, { ...BECAUSE, kind: 'remove-orphan', memberId: memberId(2), voterUrl: leaderUrl }),
+      {
+        kind: 'done',
+      },
+    );
     assert.deepEqual(
       log.lines.map((line) => line['membershipCall']),
       ['MemberAdd', 'MemberPromote', 'MoveLeader', 'MemberRemove'],
@@ -215,7 +218,7 @@ const MUTATING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 
   'join-as-learner': { peerUrl: 'http://demo-3:2380', voterUrl: AT_LEADER.leaderUrl },
   'remove-lost-identity': AT_LEADER,
   'promote-self': AT_LEADER,
-  'remove-orphan': AT_LEADER,
+  'remove-orphan': { memberId: AT_LEADER.memberId, voterUrl: AT_LEADER.leaderUrl },
   'correct-peer-url': { ...AT_LEADER, peerUrl: 'http://demo-1:2380' },
   'hand-over': { ...AT_LEADER, target: memberId(1) },
   'compare-hashes': { membershipKey: 'a0', clientUrls: [] },

@@ -6,7 +6,12 @@ import { keysOf } from '../../support/keys-of.ts';
 import { aMarker, memberId, RESTORE, unformed } from '../../support/member-view-fixture.ts';
 
 const BASE = { stage: 'gated', reason: 'OwnData', message: 'Because.' } as const;
-const CHANGE = { ...BASE, memberId: memberId(1), leaderUrl: 'http://leader:2379' } as const;
+const CHANGE = {
+  ...BASE,
+  memberId: memberId(1),
+  leaderUrl: 'http://leader:2379',
+  voterUrl: 'http://leader:2379',
+} as const;
 const SWAP = { ...BASE, record: unformed(), resourceVersion: '7' } as const;
 
 /** How each kind of decision is handled the first time, and when it repeats the previous decision. */
@@ -166,7 +171,7 @@ describe('the handling of a decision', () => {
   });
 
   it('is to confirm again if the second decision has another kind', () => {
-    assert.equal(handlingOf(removal, { ...removal, kind: 'remove-lost-identity' }).kind, 'confirm');
+    assert.equal(handlingOf(removal, { ...CHANGE, kind: 'remove-lost-identity' }).kind, 'confirm');
   });
 
   it('is to confirm again if the second decision names another data directory', () => {

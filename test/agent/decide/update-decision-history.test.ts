@@ -58,10 +58,10 @@ describe('the history', () => {
   it('records since when registration has been requested, until another decision is made', () => {
     const join: Decision = { ...JOINING, kind: 'join-as-learner', peerUrl: '', voterUrl: '' };
     const first = updateHistory(aMemberView(), join);
-    assert.equal(first.registeringSinceMs, NOW_MS);
+    assert.equal(first.requestingSinceMs, NOW_MS);
     const later = aMemberView({ nowMs: NOW_MS + 700, history: first });
-    assert.equal(updateHistory(later, join).registeringSinceMs, NOW_MS);
-    assert.equal(updateHistory(later, JOINING).registeringSinceMs, null);
+    assert.equal(updateHistory(later, join).requestingSinceMs, NOW_MS);
+    assert.equal(updateHistory(later, JOINING).requestingSinceMs, null);
   });
 
   it('records since when the local etcd has been the leader', () => {

@@ -109,6 +109,19 @@ export const MIGRATION_STORIES = {
       await story.untilState('CuttingOver');
     },
   ],
+  'leaves a source that wrongly considers a member inactive': [
+    1,
+    async ({ world, editMigration, untilState, remove, expect, status }: Story) => {
+      editMigration({ action: 'CutOver' });
+      await untilState('Retiring');
+      const source = world.etcd.procs.find(({ ordinal }) => SOURCE_ORDINALS.includes(ordinal));
+      for (const { key } of world.etcd.procs.filter(({ ordinal }) => ordinal === 0)) {
+        source?.inactiveSinceMs.set(key, world.nowMs);
+      }
+      remove();
+      await expect('the deletion', () => status() === undefined);
+    },
+  ],
 } as const;
 
 export type MigrationStory = keyof typeof MIGRATION_STORIES;

@@ -9,8 +9,9 @@ import { waitedMs } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { type EtcdId, type Member, quorumOf, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
-import { decideLeadershipTransfer, removeMember, wait, writeMarker } from '../build-decisions.ts';
+import { decideLeadershipTransfer, wait, writeMarker } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { removeMember } from '../membership/remove-member.ts';
 import { markerOf, walOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { copyToVerify, doubtAboutWitnesses } from './independent-witnesses.ts';
@@ -228,6 +229,7 @@ function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | 
         `${found}. Transferring leadership to member ${successor.id} before the removal.`,
       )
     : removeMember(
+        view,
         member.id,
         quorum,
         'HashMismatch',

@@ -17,7 +17,8 @@ import {
   votersBeforeCutover,
 } from '../../../model/migration/migration-record.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
-import { removeMember, wait } from '../build-decisions.ts';
+import { wait } from '../build-decisions.ts';
+import { removeMember } from '../membership/remove-member.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
 
 export function migrationOf(view: Pick<MemberView, 'record'>): MigrationRecord | undefined {
@@ -96,6 +97,7 @@ export function waitForMigrationTurn(view: MemberView, quorum: Quorum): Decision
   return (
     behind && {
       ...removeMember(
+        view,
         behind.id,
         quorum,
         'MigrationTurn',

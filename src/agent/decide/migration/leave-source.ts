@@ -5,8 +5,9 @@ import { quorumOf, votersOf } from '../../../model/member.ts';
 import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import { ORDINAL_MAX, ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
-import { removeMember, wait } from '../build-decisions.ts';
+import { wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { removeMember } from '../membership/remove-member.ts';
 import { migrationOf } from './join-source.ts';
 
 /**
@@ -49,7 +50,8 @@ export function returnMajority(view: MemberView): Decision | undefined {
   return decision.kind === 'wait' ? undefined : { ...decision, stage: 'serving' };
 }
 
-function leaveSource({ self: { names } }: MemberView, quorum: Quorum, why: string): Decision {
+function leaveSource(view: MemberView, quorum: Quorum, why: string): Decision {
+  const { names } = view.self;
   const own = quorum.members.filter((member) => !isSourceMember(names, member));
   const rank = (member: ContactedMember): number =>
     (member.isLearner || !responds(member) ? ORDINAL_MAX + 1 : 0) + (ordinalListed(names, member) ?? 0);
@@ -83,7 +85,13 @@ function leaveSource({ self: { names } }: MemberView, quorum: Quorum, why: strin
       leaderUrl: quorum.leader.clientUrl,
     };
   }
-  return removeMember(next.id, quorum, 'LeavingSource', `${why} Removing member ${next.id} from the source.`);
+  return removeMember(
+    view,
+    next.id,
+    quorum,
+    'LeavingSource',
+    `${why} Removing member ${next.id} from the source.`,
+  );
 }
 
 export function responds({ contact }: ContactedMember): boolean {

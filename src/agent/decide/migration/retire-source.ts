@@ -7,8 +7,8 @@ import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
-import { removeMember } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { removeMember } from '../membership/remove-member.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { migrationOf } from './join-source.ts';
 import { responds } from './leave-source.ts';
@@ -70,6 +70,7 @@ function removeStoppedMember(
   return (
     stopped &&
     removeMember(
+      view,
       stopped.id,
       quorum,
       'SourceMemberStopped',

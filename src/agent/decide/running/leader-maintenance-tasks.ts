@@ -4,11 +4,12 @@ import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
 import type { PeerContact, Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalListed } from '../../../model/member-names-and-urls.ts';
-import { removeMember, wait } from '../build-decisions.ts';
+import { wait } from '../build-decisions.ts';
 import { compareHashes, isDisputed, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
 import { copyToVerify } from '../data/independent-witnesses.ts';
 import { decideSpaceAlarm, disarmSpaceAlarm } from '../disk-space/nospace-alarm.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { removeMember } from '../membership/remove-member.ts';
 import { mayBeMigrating } from '../migration/join-source.ts';
 import { recordOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
@@ -66,6 +67,7 @@ function removeOrphan(view: MemberView, quorum: Quorum, status: EtcdStatus): Dec
     }
     if (podIsGone(view, ordinal)) {
       return removeMember(
+        view,
         member.id,
         quorum,
         'OrphanedMember',
@@ -91,11 +93,11 @@ function removeIdleLearner(view: MemberView, quorum: Quorum): Decision | undefin
     if (!isStarted(member)) {
       if (idleMs >= unstartedTimeoutMs(view, ordinal)) {
         const message = `Learner ${member.id} was registered ${seconds} s ago and has never started. Removing it to free its learner slot.`;
-        return removeMember(member.id, quorum, 'LearnerNeverStarted', message);
+        return removeMember(view, member.id, quorum, 'LearnerNeverStarted', message);
       }
     } else if (idleMs >= TIMEOUTS_MS.silentLearner && isSlotNeeded(view, quorum)) {
       const message = `Learner ${member.id} has not responded for ${seconds} s, and other members are waiting for its learner slot. Removing it.`;
-      return removeMember(member.id, quorum, 'LearnerSilent', message);
+      return removeMember(view, member.id, quorum, 'LearnerSilent', message);
     }
   }
   return undefined;

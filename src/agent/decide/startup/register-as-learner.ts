@@ -40,7 +40,7 @@ export function decideRegistration(view: MemberView, record: FormedRecord, quoru
 }
 
 function register(view: MemberView, quorum: Quorum): Decision {
-  const polledSinceMs = view.history.registeringSinceMs ?? view.nowMs;
+  const polledSinceMs = view.history.requestingSinceMs ?? view.nowMs;
   const { id, clientUrl, isPastLeader } = chooseVoterForChange(
     quorum,
     view.nowMs - polledSinceMs,

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { membershipKeyOf } from '../../../../src/agent/decide/data/inconsistent-data.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { shouldKeepComparing } from '../../../../src/agent/decide/running/leader-maintenance-tasks.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { known } from '../../../../src/model/known-or-unknown-value.ts';
 import type { Sibling } from '../../../../src/model/peer-pod-state.ts';
 import {
@@ -43,7 +44,18 @@ describe('housekeeping', () => {
     const decision = decide(view);
     assert.ok(decision.kind === 'remove-orphan');
     assert.equal(decision.memberId, memberId(3));
-    assert.equal(decision.leaderUrl, aMember(1).clientUrls[0]);
+    assert.equal(decision.voterUrl, aMember(1).clientUrls[0]);
+
+    // If the leader does not accept the removal, the other voters are asked in turn, except the member itself.
+    const asked = [0, 1, 2, 3].map((turn) => {
+      const requestingSinceMs = view.nowMs - TIMEOUTS_MS.leaderAgrees - turn * TIMEOUTS_MS.voterAgrees;
+      const later = decide({ ...view, history: { ...view.history, requestingSinceMs } });
+      return later.kind === 'remove-orphan' && later.voterUrl;
+    });
+    assert.deepEqual(
+      asked,
+      [0, 4, 1, 0].map((ordinal) => aMember(ordinal).clientUrls[0]),
+    );
   });
 
   it('reports why a member does not respond, whether or not it has started', () => {

@@ -80,7 +80,7 @@ export const REGISTRATION_CASES: readonly DecisionCase[] = [
   {
     behaviour: 'also tries other voters if the leader does not accept it in time (etcd-io/etcd#14523)',
     view: aNewcomer({
-      history: aHistory('joining', 0, { registeringSinceMs: NOW_MS - TIMEOUTS_MS.leaderAgrees }),
+      history: aHistory('joining', 0, { requestingSinceMs: NOW_MS - TIMEOUTS_MS.leaderAgrees }),
     }),
     expected: 'join-as-learner LeaderDisagrees',
   },

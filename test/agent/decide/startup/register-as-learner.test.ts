@@ -114,7 +114,7 @@ describe('a registration', () => {
 });
 
 function registeringFor(askedMs: number): DecisionHistory {
-  return aHistory('joining', askedMs, { registeringSinceMs: NOW_MS - askedMs });
+  return aHistory('joining', askedMs, { requestingSinceMs: NOW_MS - askedMs });
 }
 
 describe('an identity lost with its volume', () => {
