@@ -201,6 +201,17 @@ export function isMajorityDataGone(observed: ObservedCluster): boolean {
   return remaining.length < quorumOf(voters.length) || migrationOfCluster(observed)?.lost !== undefined;
 }
 
+/** A Pod that restarts is not listed as a survivor, and the Pod of a learner is not listed as lost either. */
+export function unknownDataAdvice(observed: ObservedCluster): readonly string[] {
+  const names = observed.pods
+    .filter((pod) => pod.deleting || freshStatus(observed, pod) === undefined)
+    .map(({ name }) => name)
+    .filter((name) => describeLostData(observed, name) === undefined);
+  return names.length === 0
+    ? []
+    : [`The data of ${names.join(', ')} is not known yet. If a Pod is restarting, wait for it.`];
+}
+
 /** The advice if the data of a majority is not known to be gone. */
 export const QUORUM_CAN_RETURN =
   'A majority may still have its data, so no write is lost if these members can run and connect again. If their volumes are permanently lost, see docs/how-to/disaster-recovery.md.';

@@ -10,6 +10,7 @@ import {
   isMajorityDataGone,
   QUORUM_CAN_RETURN,
   survivorsOf,
+  unknownDataAdvice,
 } from '../../cluster/members/detect-quorum-loss.ts';
 import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
@@ -264,7 +265,10 @@ function recoveryAdvice(
 
   return hasSurvivor
     ? `Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`${command}\`.${warning}`
-    : `Otherwise, if the release has backups, restore the newest one; all later writes will be lost: \`${command}\`.`;
+    : [
+        ...unknownDataAdvice(observed),
+        `Otherwise, if the release has backups, restore the newest one; all later writes will be lost: \`${command}\`.`,
+      ].join(' ');
 }
 
 function findMemberProblem(

@@ -64,7 +64,12 @@ export type AdviceContext = {
   /** Set for a release of the etcd chart. No EtcdCluster exists then, so no command may refer to one. */
   readonly release?: object;
   readonly pods:
-    | readonly { readonly name: string; readonly nodeName: string | undefined; readonly ready?: boolean }[]
+    | readonly {
+        readonly name: string;
+        readonly nodeName: string | undefined;
+        readonly ready?: boolean;
+        readonly deleting?: boolean;
+      }[]
     | undefined;
   readonly backups: readonly CachedBackup[];
   readonly restores: readonly CachedRestore[];

@@ -1,6 +1,7 @@
 /** Computes the commands of the diagnosis table from the spec and status of objects, never from messages. */
 
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import { REASONS } from '../../model/agent-decision-reasons.ts';
 import { formatEtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
 import { quorumOf } from '../../model/member.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
@@ -48,11 +49,17 @@ export function patchSpec(
   };
 }
 
-/** Recovers from a surviving member, or from a backup if there is none. */
+/** Recovers from a surviving member, or from a backup if there is none. A Pod without a report might have data. */
 export const recover: CommandBuilder = (context, symptom) => {
+  const { quorumLoss, members = [] } = context.cluster.status ?? {};
+  const reporting = members.filter(({ reason }) => REASONS.some((each) => each === reason));
+  const haveAllReported = context.pods?.every(
+    (pod) => !pod.deleting && reporting.some(({ name }) => name === pod.name),
+  );
+
   // Server-side apply removes a list together with its last item.
-  const { survivors = [], canRecoverFromSurvivor } = context.cluster.status?.quorumLoss ?? {};
-  const hasNoSurvivor = canRecoverFromSurvivor === false && survivors.length === 0;
+  const { survivors = [], canRecoverFromSurvivor } = quorumLoss ?? {};
+  const hasNoSurvivor = haveAllReported && canRecoverFromSurvivor === false && survivors.length === 0;
   return runPlugin('recover', hasNoSurvivor ? '--from-backup' : '')(context, symptom);
 };
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { EtcdClusterStatus } from '../../../src/api/types/cluster-status.ts';
 import { explain } from '../../../src/plugin/diagnose/explain-cluster-problems.ts';
 import { formatProblemExplanation } from '../../../src/plugin/output/format-problem-explanation.ts';
 import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
@@ -41,6 +42,26 @@ const lost = aCondition(
   'QuorumLost',
   'No majority answers. Gone: demo-0 (its volume is empty). Left: demo-2 (term 4, entry 8). Nothing is changed.',
 );
+/** `reason` is that of the agent of demo-0. The other members have lost their data. */
+const withoutSurvivor = (reason: string | undefined, deleting = false) => ({
+  pods: [0, 1, 2].map((ordinal) =>
+    anInspectedPod(ordinal, { ready: false, deleting: deleting && ordinal === 0 }),
+  ),
+  status: {
+    phase: 'Failed',
+    conditions: [lost],
+    members: [
+      { name: 'demo-0', ...(reason && { reason }) },
+      ...['demo-1', 'demo-2'].map((name) => ({ name, reason: 'QuorumLost' })),
+    ],
+    quorumLoss: {
+      cause: 'VolumesLost',
+      lostMembers: [{ name: 'demo-1', message: 'data is damaged' }],
+      canRecoverFromSurvivor: false,
+      nextRecovery: { generation: 2, attempt: 1 },
+    },
+  } satisfies Partial<EtcdClusterStatus>,
+});
 const claim = {
   name: 'data-demo-2',
   ordinal: 2,
@@ -119,20 +140,16 @@ describe('the first line names the cause and the next command', () => {
       'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo',
     ],
     'a lost quorum without a survivor': [
-      {
-        pods: [0, 1, 2].map((ordinal) => anInspectedPod(ordinal, { ready: false })),
-        status: {
-          phase: 'Failed',
-          conditions: [lost],
-          quorumLoss: {
-            cause: 'VolumesLost',
-            lostMembers: [{ name: 'demo-0', message: 'data is damaged' }],
-            canRecoverFromSurvivor: false,
-            nextRecovery: { generation: 2, attempt: 1 },
-          },
-        },
-      },
+      withoutSurvivor('QuorumLost'),
       'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo --from-backup',
+    ],
+    'a lost quorum while the agent of a possible survivor is starting': [
+      withoutSurvivor(undefined),
+      'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo',
+    ],
+    'a lost quorum while the Pod of a possible survivor is being deleted': [
+      withoutSurvivor('QuorumLost', true),
+      'The cluster cannot accept writes: quorum is lost. Next: kubectl etcd -n prod recover demo',
     ],
     'hung members': [
       {

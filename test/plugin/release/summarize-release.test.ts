@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { lastStatus } from '../../../src/cluster/members/member-health.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import { explain } from '../../../src/plugin/diagnose/explain-cluster-problems.ts';
 import { formatProblemExplanation } from '../../../src/plugin/output/format-problem-explanation.ts';
@@ -9,6 +10,7 @@ import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 import type { AnyLiveObject } from '../../support/any-object.ts';
 import { anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
+import { anObservedCluster } from '../../support/observed-cluster-fixture.ts';
 
 type Pod = ReleaseSummaryInput['pods'][number];
 
@@ -89,6 +91,18 @@ describe('a release of the etcd chart', () => {
   it('says how to continue after its setup Job has failed', () => {
     const job = { name: 'demo-setup-abcdef', state: 'failed', detail: 'DeadlineExceeded' } as const;
     assert.match(aRelease({}, { jobs: [job] }).cluster.status?.message ?? '', /upgrade again/);
+  });
+
+  it('names a restarting Pod that may have data before it suggests a backup', () => {
+    const EMPTY = { hasData: false, data: null };
+    const { observed } = anObservedCluster(3).gated(1, 'QuorumLost', EMPTY).gated(2, 'QuorumLost', EMPTY);
+    const pods = observed.pods.map((each, ordinal) => {
+      const pod = anInspectedPod(ordinal, { ready: false });
+      const status = { ...STATUS, ...lastStatus(each), podUid: pod.uid };
+      return { ...pod, answer: ordinal === 0 ? { why: 'refused', isDenied: false } : { status } };
+    });
+    const { message = '' } = aRelease({}, { pods, record: observed.record }).cluster.status ?? {};
+    assert.match(message, /data of demo-0 is not known.*restore the newest one/);
   });
 
   it('gets no advice that needs an EtcdCluster', () => {

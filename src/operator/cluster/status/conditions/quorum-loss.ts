@@ -15,6 +15,7 @@ import {
   isMajorityDataGone,
   QUORUM_CAN_RETURN,
   survivorsOf,
+  unknownDataAdvice,
 } from '../../../../cluster/members/detect-quorum-loss.ts';
 import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
 import {
@@ -183,17 +184,6 @@ function survivorAdvice(
     : [
         'Do not delete the surviving Pods: their storage is ephemeral, and their agents are too old to support a recovery. Save their data with etcdctl snapshot save.',
       ];
-}
-
-/** A Pod that restarts is not listed as a survivor, and the Pod of a learner is not listed as lost either. */
-function unknownDataAdvice(observed: ObservedCluster): readonly string[] {
-  const names = observed.pods
-    .filter((pod) => pod.deleting || freshStatus(observed, pod) === undefined)
-    .map(({ name }) => name)
-    .filter((name) => describeLostData(observed, name) === undefined);
-  return names.length === 0
-    ? []
-    : [`The data of ${names.join(', ')} is not known yet. If a Pod is restarting, wait for it.`];
 }
 
 /** Returns the command for a cluster without a survivor. Only the plugin looks for one-time backups. */
