@@ -62,7 +62,10 @@ const awaitFinalBackup: Step = failOnError(async (context, signal) => {
   if (backup.kind === 'under-way' && nowMs - deletedAtMs < SAFETY_BACKUP_MS_MAX) {
     return { kind: 'wait', why: 'waiting for the final backup', afterMs: POLL_MS };
   }
-  const why = backup.kind === 'given-up' ? backup.why : 'the backup did not complete in time';
+  const why =
+    backup.kind === 'given-up'
+      ? backup.why
+      : `the backup did not complete in time${backup.problem ? `: ${backup.problem}` : ''}`;
   const volumes = isEphemeral(observed) ? '' : ' The volumes are retained.';
   announce('WithoutBackup', `Deleting ${name} without a final backup: ${sentenceOf(why)}${volumes}`);
   return CONTINUE;
