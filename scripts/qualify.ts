@@ -3,10 +3,12 @@
  *
  *     node scripts/qualify.ts [--only='GROUP…'] [--affected='SHARD…']
  *
- * With `--affected`, the results of an earlier commit are kept, except for the gate, these shards and what has failed.
+ * With `--affected`, the results of an earlier commit are kept, except for the gate, these shards, changed test files
+ * and what has failed.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkUncommittedChanges } from './release/preconditions.ts';
@@ -49,6 +51,9 @@ if (problem !== undefined) {
   reject(problem);
 }
 let record = openRecord();
+if (stored !== undefined && earlier === undefined) {
+  copyFileSync(QUALIFICATION_FILE, `${QUALIFICATION_FILE}.previous`);
+}
 writeQualification(record);
 
 for (const group of selected) {
@@ -115,6 +120,7 @@ function openRecord(): Qualification {
     commit,
     earlier ?? reject('There are no earlier results to keep. Omit AFFECTED.'),
     [...GATE, ...groupsIn(values.affected)].map(({ name }) => name),
+    (since) => runTool('git', ['diff', '--name-only', since, commit], root).split('\n'),
   );
 }
 

@@ -274,6 +274,7 @@ export const SHARDS: readonly TestGroup[] = [
 /** The names that `make test-shard` accepted earlier, by the shards that now have their tests. */
 const FORMER_NAMES: Readonly<Record<string, readonly string[]>> = {
   scenarios: ['slow', 'random'],
+  disks: ['scenarios'],
   'etcd-versions': ['etcd-3.5', 'etcd-3.7', 'slow'],
   stores: ['minio', 'random'],
   simulations: ['random', 'restore-simulation', 'migration-simulation', 'chart-simulation'],

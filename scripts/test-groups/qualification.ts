@@ -39,18 +39,23 @@ export function writeQualification(record: Qualification): void {
 }
 
 /**
- * Returns the record for `commit`. Of other commits, it keeps what has passed, except in the groups that are `repeated`.
- * The group `rbac` only evaluates the logs of the others, so it is always repeated.
+ * Returns the record for `commit`. Of other commits, it keeps what has passed, except in the groups that are `repeated`
+ * and in test files that have changed. The group `rbac` only evaluates the logs of the others, so it is always repeated.
  */
 export function continueQualification(
   commit: string,
   earlier: Pick<Qualification, 'seed'> & Partial<Qualification>,
   repeated: readonly string[] = [],
+  filesChangedSince: (commit: string) => readonly string[] = () => [],
 ): Qualification {
   const { seed, groups = {}, failures = [] } = earlier;
   const kept = Object.entries(groups).flatMap(([name, { minutes, parts }]) => {
     const valid = Object.entries(parts).filter(
-      ([, part]) => part.commit === commit || (part.failure === undefined && !repeated.includes(name)),
+      ([key, part]) =>
+        part.commit === commit ||
+        (part.failure === undefined &&
+          !repeated.includes(name) &&
+          !filesChangedSince(part.commit).some((file) => key.endsWith(`: ${file}`))),
     );
     return valid.length === 0 || name === 'rbac'
       ? []
@@ -99,6 +104,9 @@ export function withResult(
     const end = files.find((each) => each.file === file);
     if (wrong !== undefined) {
       return `${wrong.name}: ${wrong.failure ?? `skipped, because ${wrong.skipReason}`}`;
+    }
+    if (end?.isPassed && !records.some((each) => each.file === file)) {
+      return 'the file has run no test';
     }
     return file === '' || end?.isPassed ? undefined : (problems[0] ?? 'the file has not ended');
   };

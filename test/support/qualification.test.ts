@@ -13,9 +13,10 @@ const STEP = { suite: 'e2e', files: ['a', 'b'], env: { CAMPAIGN_SEED: '1' } } as
 const GROUP = { name: 'shard', description: '', budgetMinutes: 1, steps: [STEP] };
 const [A, B] = ['test/e2e/a.test.ts', 'test/e2e/b.test.ts'];
 const BOTH = [A, B].map((file) => ({ file, isPassed: true }));
+const PASSED = [A, B].map((file) => ({ file, name: 'x', verdict: 'passed', seconds: 0 }) as const);
 
 function after(result: Partial<StepResult>, allowedSkips: readonly string[] = []) {
-  const whole = { step: STEP, seconds: 60, records: [], problems: [], files: BOTH, ...result };
+  const whole = { step: STEP, seconds: 60, records: PASSED, problems: [], files: BOTH, ...result };
   return withResult(continueQualification('first', { seed: 1 }), GROUP.name, whole, allowedSkips);
 }
 
@@ -54,8 +55,22 @@ test('a failed file is repeated only on a later commit, and its failure stays in
   assert.deepEqual(remainingOf(GROUP, continueQualification('second', record, ['shard'])).steps, [STEP]);
 });
 
+test('a file that has changed since it passed is repeated', () => {
+  const changedSince = (commit: string) => (commit === 'first' ? [B] : []);
+  const later = continueQualification('second', after({}), [], changedSince);
+  assert.deepEqual(remainingOf(GROUP, later).steps, [{ ...STEP, files: ['b'] }]);
+});
+
+test('a file without tests fails', () => {
+  assert.match(
+    after({ records: PASSED.slice(0, 1) }).failures.join(),
+    /b.test.ts: the file has run no test$/,
+  );
+});
+
 test('a skipped test fails unless its file is listed', () => {
-  const records = [{ file: A, name: 'x', verdict: 'skipped', seconds: 0, skipReason: 'no root' }] as const;
+  const skipped = { file: A, name: 'y', verdict: 'skipped', seconds: 0, skipReason: 'no root' } as const;
+  const records = [...PASSED, skipped];
   assert.equal(verdictOf(GROUP, after({ records })), 'FAILED');
   assert.equal(verdictOf(GROUP, after({ records }, [A])), 'passed');
 });
