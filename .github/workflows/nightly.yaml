@@ -33,7 +33,8 @@ jobs:
       - if: matrix.shard == 'release'
         run: make audit
       - run: make qualify ONLY=${{ matrix.shard }}
-      - uses: actions/upload-artifact@v4
+      - if: always()
+        uses: actions/upload-artifact@v4
         with:
           name: results-${{ matrix.shard }}
           path: .cache/test-results

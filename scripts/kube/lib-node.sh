@@ -80,6 +80,7 @@ node_net() {
     ip -n "$ns" link set lo up
     # A route must exist, although kube-proxy's rules replace the destination.
     ip -n "$ns" route add "$SERVICE_NET.0.0/16" dev eth0
+    [ -d /proc/sys/net/bridge ] || modprobe br_netfilter
     nsenter --net="/run/netns/$ns" sysctl -q -w net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1
   fi
   ip route replace "$POD_NET.$n.0/24" via "$ip"
