@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { HELPER_LABEL } from '../../../scripts/e2e/strict-namespace.ts';
 import { REPOSITORY_DEFAULT } from '../../../src/api/validation/image-rules.ts';
+import { until } from '../../support/poll-until.ts';
 import { bareContainer } from './bare-pod.ts';
 import { applySecret } from './certificate-fixtures.ts';
 import {
@@ -90,13 +91,16 @@ export async function startForeignEtcd(
   const files = { CACERT: '/pki/ca.crt', CERT: '/pki/root.pem', KEY: '/pki/root-key.pem' };
   const access: Variables =
     flavor === 'kamaji' ? files : flavor === 'bitnami' ? { USER: `root:${ROOT_PASSWORD}` } : {};
-  const flags = [
-    `--endpoints=${urls[0]}`,
-    '--command-timeout=30s',
-    // A new member can pass /health seconds before it accepts clients. With a password, etcdctl waits only for this timeout.
-    '--dial-timeout=30s',
-    ...Object.entries(access).map(([key, value]) => `--${key.toLowerCase()}=${value}`),
-  ];
+  const accessFlags = Object.entries(access).map(([key, value]) => `--${key.toLowerCase()}=${value}`);
+
+  // The members have looked each other up before all had addresses, and each node caches such an answer for 30 s.
+  const check = ['etcdctl', `--endpoints=${urls.join()}`, ...accessFlags, 'endpoint', 'status'];
+  for (const pod of pods) {
+    await until(async () => (await space.kubectl.run(['exec', pod, '--', ...check])).code === 0);
+  }
+
+  // With a password, etcdctl waits for a member only as long as the dial timeout.
+  const flags = [`--endpoints=${urls[0]}`, '--command-timeout=30s', '--dial-timeout=30s', ...accessFlags];
   const etcdctl = (...args: string[]) =>
     space.kubectl.must(['exec', pods[0] ?? '', '--', 'etcdctl', ...flags, ...args]);
   await etcdctl('put', 'greeting', 'hello');
