@@ -14,6 +14,15 @@ const anEdit: fc.Arbitrary<Edit> = fc.record({
 /** A series of spec edits, each with the number of ticks between edits. */
 const anEditSeries = fc.array(fc.record({ edit: anEdit, ticks: fc.nat(6) }), { maxLength: 8 });
 
+/** New members wait for a leader whose image does not exist. Random series rarely reach this state. */
+const RESUMED_WITHOUT_LEADER = [
+  { size: 0, version: '3.6.99' },
+  { size: 3, version: '3.7.3' },
+  { size: 5, version: '3.6.15' },
+  { size: 3, version: '3.6.99' },
+  { size: 0, version: '3.6.15' },
+].map((edit) => ({ edit, ticks: 1 }));
+
 /** A Pod deletion after a number of ticks. */
 const aPodDeletion = fc.record({ ordinal: fc.nat(6), ticks: fc.nat(3) });
 
@@ -38,7 +47,7 @@ describe('successive plans', () => {
         run(world, 2);
         assert.equal(world.events.length, before, 'no further Events are recorded');
       }),
-      { numRuns: 300 },
+      { numRuns: 300, examples: [[{ size: 1, version: '3.6.15' }, RESUMED_WITHOUT_LEADER, 1]] },
     );
   });
 
