@@ -34,7 +34,7 @@ function newCampaigns(file: string, offset: number, count: number, env = PLAIN):
 export const E2E_SHARDS: readonly TestGroup[] = [
   shard(
     'e2e-lifecycle',
-    60,
+    80,
     'creating, scaling, rolling updates, volumes, damaged data, defragmentation and heavy loads',
     e2e(
       AUTH,
@@ -74,7 +74,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   ),
   shard(
     'e2e-migration',
-    45,
+    60,
     'live migrations with faults, snapshots of other tools, adopted volumes, and etcd 3.4',
     e2e(
       PLAIN,
@@ -85,7 +85,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   ),
   shard(
     'e2e-chart',
-    75,
+    115,
     'the etcd chart with Helm 4 and Helm 3, Flux, cert-manager and the steps of Argo CD, and the switch from Bitnami',
     e2e(
       PLAIN,
@@ -150,7 +150,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   ),
   shard(
     'campaign',
-    90,
+    110,
     'the saved campaigns, and campaigns with new seeds, for the operator and the etcd chart',
     e2e(PLAIN, 'exclusive/campaign', 'exclusive/campaign-chart'),
     newCampaigns('campaign', 0, 2),
