@@ -12,6 +12,7 @@ export type PlainEtcdOptions = {
   readonly size: number;
   readonly version: EtcdVersion;
   readonly volumeSize?: string;
+  readonly podLabels?: Readonly<Record<string, string>>;
   /** If set, each Pod also has a sidecar that starts Node.js from this image and does nothing. */
   readonly sidecarImage?: string | undefined;
 };
@@ -56,7 +57,7 @@ function setSpec(options: PlainEtcdOptions): unknown {
     podManagementPolicy: 'Parallel',
     selector: { matchLabels: { app: name } },
     template: {
-      metadata: { labels: { app: name } },
+      metadata: { labels: { ...options.podLabels, app: name } },
       spec: {
         enableServiceLinks: false,
         automountServiceAccountToken: false,

@@ -1,6 +1,7 @@
 /** Adopts the volumes of an etcd cluster that was run by a manually written StatefulSet. */
 import assert from 'node:assert/strict';
 import { plainEtcd } from '../../bench/kube/plain-etcd.ts';
+import { HELPER_LABEL } from '../../scripts/e2e/strict-namespace.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { createEtcdGateway } from './support/etcd-gateway.ts';
 import { plaintextRequester } from './support/etcd-request.ts';
@@ -16,14 +17,6 @@ const SIZE = 3;
 const VERSION = { major: 3, minor: 6, patch: 16 } as const;
 const PODS_END_SECONDS = 90;
 
-/** The namespace denies traffic by default. */
-const UNMANAGED_POLICY = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'NetworkPolicy',
-  metadata: { name: 'unmanaged' },
-  spec: { podSelector: { matchLabels: { app: NAME } }, ingress: [{}], egress: [{}] },
-};
-
 const WARNINGS: readonly WarningPattern[] = [
   { about: 'EtcdCluster/demo', reason: 'NameTaken' },
   { about: 'EtcdCluster/demo', reason: 'ClusterFailed' },
@@ -35,8 +28,14 @@ e2eTest(
   { minutes: 10 },
   async (testbed) => {
     const { space } = testbed;
-    const unmanaged = plainEtcd({ name: NAME, namespace: space.namespace, size: SIZE, version: VERSION });
-    for (const object of [UNMANAGED_POLICY, ...unmanaged]) {
+    const unmanaged = plainEtcd({
+      name: NAME,
+      namespace: space.namespace,
+      size: SIZE,
+      version: VERSION,
+      podLabels: { [HELPER_LABEL]: NAME },
+    });
+    for (const object of unmanaged) {
       await space.kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(object) });
     }
     const pods = (): readonly string[] =>
