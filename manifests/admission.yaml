@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:3851d82f63727abd0cdd16644d8a0ce68ad870075b495b5abfa4ad788955dfd0
+# Sources: sha256:7bade574ee847203e448465b7feb38314351a1c1b5d27f8f59be8bb5c8934d2a
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:3851d82f63727abd0cdd16644d8a0ce68ad870075b495b5abfa4ad788955dfd0
+# Sources: sha256:7bade574ee847203e448465b7feb38314351a1c1b5d27f8f59be8bb5c8934d2a
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -1187,6 +1187,7 @@ spec:
                     error:
                       description: Why the current spec or Secrets could not be stored.
                       type: string
+                  x-kubernetes-map-type: atomic
                 takeover:
                   description: The takeover mark that a Pod of this schedule has found in the backup store.
                   type: object

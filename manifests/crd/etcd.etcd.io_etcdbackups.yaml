@@ -1175,6 +1175,7 @@ spec:
                     error:
                       description: Why the current spec or Secrets could not be stored.
                       type: string
+                  x-kubernetes-map-type: atomic
                 takeover:
                   description: The takeover mark that a Pod of this schedule has found in the backup store.
                   type: object

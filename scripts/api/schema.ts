@@ -24,6 +24,7 @@ export type Schema = {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly 'x-kubernetes-int-or-string'?: true;
   readonly 'x-kubernetes-preserve-unknown-fields'?: true;
+  readonly 'x-kubernetes-map-type'?: 'atomic';
   readonly 'x-kubernetes-list-type'?: 'atomic' | 'set' | 'map';
   readonly 'x-kubernetes-list-map-keys'?: readonly string[];
   readonly 'x-kubernetes-validations'?: readonly { readonly rule: string; readonly message: string }[];
@@ -49,6 +50,8 @@ const TAGS: Readonly<Record<string, (value: string) => Schema>> = {
   maxProperties: (value) => ({ maxProperties: numberIn(value) }),
   listSet: () => ({ 'x-kubernetes-list-type': 'set' }),
   listMapKey: (value) => ({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': [value] }),
+  // For an object that can become empty. Otherwise, server-side apply turns it into null, and the API server rejects it.
+  mapAtomic: () => ({ 'x-kubernetes-map-type': 'atomic' }),
   quantity: () => ({
     anyOf: [{ type: 'integer' }, { type: 'string' }],
     pattern: QUANTITY_PATTERN,

@@ -80,16 +80,15 @@ async function aBackedUpCluster(t: TestContext) {
   const config = {
     backup,
     cluster: { ...cluster, id: 'a1' },
-    includesSecrets: true,
     schedule: {},
   } as unknown as BackupJobConfig;
   /** Runs the sync of one backup Job, and returns the status of the EtcdBackup. */
-  const sync = async (through = store) => {
+  const sync = async (through = store, includesSecrets = true) => {
     await new ClusterSync({
       store: through,
       key,
       status: { api: apiOf('test'), writerOf },
-      config,
+      config: { ...config, includesSecrets },
       logger,
       signal: t.signal,
     }).runOnce();
@@ -127,6 +126,11 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
     await writeTakeover(store, FOLDER, takeover, 'a test', t.signal);
     assert.deepEqual((await sync()).takeover, takeover);
     assert.deepEqual((await sync(unreachable)).takeover, takeover);
+  });
+
+  await t.test('the error ends when the bucket returns, also if no Secrets are stored', async () => {
+    assert.deepEqual((await sync(store, false)).storedSpec, {});
+    assert.deepEqual((await sync()).storedSpec, { secrets: ['demo-ca', 'shared'] });
   });
 
   setEnvironment(t, { AWS_ENDPOINT_URL: s3.endpoint ?? '', AWS_REGION: 'us-east-1' });

@@ -271,7 +271,10 @@ export interface EtcdBackupStatus {
   readonly recoveryPoint?: string;
   /** The backups in the backup store. `kubectl etcd backups` shows them as a table. */
   readonly catalog?: BackupCatalog;
-  /** The result of storing the cluster's spec and Secrets with the backups. */
+  /**
+   * The result of storing the cluster's spec and Secrets with the backups.
+   * @mapAtomic
+   */
   readonly storedSpec?: StoredSpecStatus;
   /** The takeover mark that a Pod of this schedule has found in the backup store. */
   readonly takeover?: Takeover;
