@@ -88,7 +88,7 @@ async function aBackedUpCluster(t: TestContext) {
       store: through,
       key,
       status: { api: apiOf('test'), writerOf },
-      config: { ...config, includesSecrets },
+      config: { ...config, ...(includesSecrets && { includesSecrets }) },
       logger,
       signal: t.signal,
     }).runOnce();
