@@ -1,6 +1,6 @@
 import type { DecisionOf } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import type { EtcdId } from '../../../model/member.ts';
+import { type EtcdId, quorumOf, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { chooseVoterForChange } from './find-quorum-and-leader.ts';
 
@@ -19,7 +19,12 @@ export function removeMember(
     | 'SourceMemberStopped',
   message: string,
 ): DecisionOf<'remove-orphan'> {
+  // A voter that cannot reach the member skips etcd's quorum check, so the leader may be right to reject the removal.
+  const remaining = votersOf(quorum.members).filter(({ id }) => id !== memberId);
+  const responding = remaining.filter(({ contact }) => contact.kind === 'answers');
+  const keepsQuorum = responding.length >= quorumOf(remaining.length);
+
   const askedMs = nowMs - (history.requestingSinceMs ?? nowMs);
-  const { clientUrl } = chooseVoterForChange(quorum, askedMs, ({ id }) => id !== memberId);
+  const { clientUrl } = chooseVoterForChange(quorum, askedMs, ({ id }) => keepsQuorum && id !== memberId);
   return { kind: 'remove-orphan', stage: 'serving', reason, message, memberId, voterUrl: clientUrl };
 }

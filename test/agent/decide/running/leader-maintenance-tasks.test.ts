@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { membershipKeyOf } from '../../../../src/agent/decide/data/inconsistent-data.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
+import { findQuorum } from '../../../../src/agent/decide/membership/find-quorum-and-leader.ts';
+import { removeMember } from '../../../../src/agent/decide/membership/remove-member.ts';
 import { shouldKeepComparing } from '../../../../src/agent/decide/running/leader-maintenance-tasks.ts';
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { known } from '../../../../src/model/known-or-unknown-value.ts';
@@ -55,6 +57,21 @@ describe('housekeeping', () => {
     assert.deepEqual(
       asked,
       [0, 4, 1, 0].map((ordinal) => aMember(ordinal).clientUrls[0]),
+    );
+  });
+
+  it('does not bypass the leader with a removal that would cost the quorum', () => {
+    const stopped = { contact: { kind: 'refuses' } } as const;
+    const voters = [aMember(1), aMember(0), aMember(2), aMember(3, stopped), aMember(4, stopped)];
+    const view = aLeadingView({ voters: aQuorum(voters) });
+    const history = { ...view.history, requestingSinceMs: view.nowMs - TIMEOUTS_MS.leaderAgrees };
+    const finding = findQuorum(view.voters);
+    assert.ok(finding.found);
+    const askedFor = (ordinal: number) =>
+      removeMember({ ...view, history }, memberId(ordinal), finding.quorum, 'HashMismatch', '').voterUrl;
+    assert.deepEqual(
+      [askedFor(2), askedFor(4)],
+      [1, 0].map((ordinal) => aMember(ordinal).clientUrls[0]),
     );
   });
 
