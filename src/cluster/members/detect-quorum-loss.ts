@@ -5,7 +5,7 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import { rolledBackFrom } from '../../model/applied-index-record.ts';
 import type { LogEnd } from '../../model/last-wal-entry.ts';
 import { quorumOf } from '../../model/member.ts';
-import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import { ordinalOfPodName, podNameOf } from '../../model/member-names-and-urls.ts';
 import type { Survivor } from '../../model/surviving-member.ts';
 import { isNoQuorumReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
@@ -203,10 +203,14 @@ export function isMajorityDataGone(observed: ObservedCluster): boolean {
 
 /** A Pod that restarts is not listed as a survivor, and the Pod of a learner is not listed as lost either. */
 export function unknownDataAdvice(observed: ObservedCluster): readonly string[] {
-  const names = observed.pods
-    .filter((pod) => pod.deleting || freshStatus(observed, pod) === undefined)
-    .map(({ name }) => name)
-    .filter((name) => describeLostData(observed, name) === undefined);
+  const { cluster, pods, statefulSet } = observed;
+  const silent = pods.filter((pod) => pod.deleting || freshStatus(observed, pod) === undefined);
+  const missing = Array.from({ length: statefulSet?.replicas ?? 0 }, (_, ordinal) =>
+    podNameOf(cluster.metadata.name, ordinal),
+  ).filter((name) => pods.every((pod) => pod.name !== name));
+  const names = [...silent.map(({ name }) => name), ...missing].filter(
+    (name) => describeLostData(observed, name) === undefined,
+  );
   return names.length === 0
     ? []
     : [`The data of ${names.join(', ')} is not known yet. If a Pod is restarting, wait for it.`];

@@ -49,13 +49,14 @@ export function patchSpec(
   };
 }
 
-/** Recovers from a surviving member, or from a backup if there is none. A Pod without a report might have data. */
+/** Recovers from a surviving member, or from a backup if there is none. A member without a report might have data. */
 export const recover: CommandBuilder = (context, symptom) => {
   const { quorumLoss, members = [] } = context.cluster.status ?? {};
   const reporting = members.filter(({ reason }) => REASONS.some((each) => each === reason));
-  const haveAllReported = context.pods?.every(
-    (pod) => !pod.deleting && reporting.some(({ name }) => name === pod.name),
-  );
+  const { pods = [] } = context;
+  const current = pods.filter((pod) => !pod.deleting && reporting.some(({ name }) => name === pod.name));
+  const haveAllReported =
+    current.length > 0 && [...pods, ...members].every(({ name }) => current.some((pod) => pod.name === name));
 
   // Server-side apply removes a list together with its last item.
   const { survivors = [], canRecoverFromSurvivor } = quorumLoss ?? {};

@@ -267,6 +267,16 @@ describe('the first line names the cause and the next command', () => {
 });
 
 describe('an explanation', () => {
+  it('does not suggest a backup while a possible survivor has no Pod', () => {
+    const { pods, status: lost } = withoutSurvivor(undefined);
+    const damaged = ['demo-1', 'demo-2'].map((name) => ({ name, reason: 'DataDamaged', message: 'bad' }));
+    const status = { ...lost, members: [{ name: 'demo-0' }, ...damaged] };
+    for (const remaining of [pods.slice(1), []]) {
+      const explanation = explain(anExamination({ pods: remaining, status }), undefined, PROGRAMS);
+      assert.match(formatProblemExplanation(explanation, noPaint), /recover demo$/m);
+    }
+  });
+
   it('does not suggest a recovery if members only need to restart', () => {
     const parts = {
       pods: [anInspectedPod(0, { ready: false, problem: crashing })],

@@ -44,7 +44,8 @@ it('names a restarting Pod that may have data before it suggests a backup', () =
   const EMPTY = { hasData: false, data: null };
   const lost = anObservedCluster(3).gated(1, 'QuorumLost', EMPTY).gated(2, 'QuorumLost', EMPTY);
   const messageOf = ({ observed }: typeof lost) => quorumLostCondition(observed).message;
-  for (const restarting of [lost.starting(0), lost.gated(0, 'QuorumLost').pod(0, { deleting: true })]) {
+  const deleting = lost.gated(0, 'QuorumLost').pod(0, { deleting: true });
+  for (const restarting of [lost.starting(0), deleting, lost.withoutPod(0)]) {
     assert.match(messageOf(restarting), /data of demo-0 is not known.*--from-backup/);
   }
   assert.doesNotMatch(messageOf(lost.gated(0, 'QuorumLost', EMPTY)), /is not known/);
