@@ -169,7 +169,9 @@ export async function readNewestWarning(
       isWarning &&
       !events
         .slice(0, index)
-        .some((later) => later.by === by && podNamedIn(later.message) === podNamedIn(message)),
+        .some(
+          (later) => later.by === by && [undefined, podNamedIn(later.message)].includes(podNamedIn(message)),
+        ),
   );
   return newest === undefined ? undefined : { reason: newest.reason, message: newest.message, warned: true };
 }

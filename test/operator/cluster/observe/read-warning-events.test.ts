@@ -175,6 +175,23 @@ describe('the warning about a stuck object', () => {
     );
   });
 
+  it('that names no Pod of a StatefulSet is outdated by any later Event', async () => {
+    const { lookUp, reasonOf } = setUp([
+      {
+        reason: 'RecreatingFailedPod',
+        ageMs: 5_000,
+        message: 'StatefulSet ns/demo is recreating failed Pod demo-0',
+      },
+      {
+        reason: 'SuccessfulCreate',
+        type: 'Normal',
+        message: 'create Pod demo-0 in StatefulSet demo successful',
+      },
+    ]);
+    await lookUp();
+    assert.equal(reasonOf(), undefined);
+  });
+
   it('includes FailedBinding, although Kubernetes records it as a Normal Event', async () => {
     const { lookUp, reasonOf } = setUp([{ reason: 'FailedBinding', type: 'Normal' }]);
     await lookUp();
