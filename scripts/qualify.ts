@@ -75,11 +75,14 @@ function groupsIn(names: string): readonly TestGroup[] {
   return names
     .split(/\s+/)
     .filter((name) => name !== 'none')
-    .flatMap((name) =>
-      groupsNamed(name).length > 0
-        ? groupsNamed(name)
-        : reject(`There is no test group "${name}". Run make test-list.`),
-    );
+    .flatMap((name) => {
+      const found = groupsNamed(name);
+      const exact = found.filter((group) => group.name === name);
+      if (found.length === 0) {
+        reject(`There is no test group "${name}". Run make test-list.`);
+      }
+      return exact.length > 0 ? exact : found;
+    });
 }
 
 /** Every other tool is installed by the tests that need it. */

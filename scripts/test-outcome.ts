@@ -13,7 +13,7 @@ export function isFileWithoutTests({ type, data }: TestOutcome): boolean {
 }
 
 export function verdictOf({ type, data }: TestOutcome): 'passed' | 'failed' | 'skipped' {
-  if (data.skip !== undefined) {
+  if (data.skip !== undefined || (data.todo !== undefined && type === 'test:pass')) {
     return 'skipped';
   }
   return type === 'test:pass' ? 'passed' : 'failed';

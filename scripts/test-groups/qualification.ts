@@ -108,7 +108,12 @@ export function withResult(
     if (end?.isPassed && !records.some((each) => each.file === file)) {
       return 'the file has run no test';
     }
-    return file === '' || end?.isPassed ? undefined : (problems[0] ?? 'the file has not ended');
+    if (file === '') {
+      const unitFiles = 'suite' in step && step.suite === 'unit' && !isInterrupted ? filesOfStep(step) : [];
+      const failed = unitFiles.find((each) => ownFailureOf(each) !== undefined);
+      return failed && `${failed}: ${ownFailureOf(failed)}`;
+    }
+    return end?.isPassed ? undefined : (problems[0] ?? 'the file has not ended');
   };
   // A problem that no file explains, such as a denied API call, fails them all.
   const isExplained = isInterrupted || partsOf(step).some((file) => ownFailureOf(file) !== undefined);

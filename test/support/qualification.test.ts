@@ -8,6 +8,7 @@ import {
   withResult,
 } from '../../scripts/test-groups/qualification.ts';
 import type { StepResult } from '../../scripts/test-groups/run-group.ts';
+import { filesOfStep } from '../../scripts/test-groups/test-group.ts';
 
 const STEP = { suite: 'e2e', files: ['a', 'b'], env: { CAMPAIGN_SEED: '1' } } as const;
 const GROUP = { name: 'shard', description: '', budgetMinutes: 1, steps: [STEP] };
@@ -66,6 +67,16 @@ test('a file without tests fails', () => {
     after({ records: PASSED.slice(0, 1) }).failures.join(),
     /b.test.ts: the file has run no test$/,
   );
+});
+
+test('a unit test file fails its step if it has no tests, or has exited early', () => {
+  const step = { suite: 'unit', files: ['a', 'b'] } as const;
+  const files = filesOfStep(step).map((file) => ({ file, isPassed: true }));
+  const records = files.map(({ file }) => ({ file, name: 'x', verdict: 'passed', seconds: 0 }) as const);
+  const failuresAfter = (result: object) => after({ step, files, records, ...result }).failures.join();
+  assert.equal(failuresAfter({}), '');
+  assert.match(failuresAfter({ records: records.slice(0, 1) }), /b.test.ts: the file has run no test$/);
+  assert.match(failuresAfter({ files: files.slice(0, 1) }), /b.test.ts: the file has not ended$/);
 });
 
 test('a skipped test fails unless its file is listed', () => {

@@ -18,7 +18,7 @@ type Namespaces = {
   readonly environment: Readonly<Record<string, string>>;
 };
 
-/** Runs the tests of `file` again in new namespaces. Fails if the setup or any test fails. */
+/** Runs the tests of `file` again in new namespaces. Fails if the setup or any test fails, or if a test is skipped. */
 export async function runInNamespaces(t: TestContext, file: string, namespaces: Namespaces): Promise<void> {
   const { kinds, setUp, arguments: setUpArguments, environment: added } = namespaces;
   const { NODE_TEST_CONTEXT: _context, ...environment } = process.env;
@@ -37,4 +37,5 @@ export async function runInNamespaces(t: TestContext, file: string, namespaces: 
     t.diagnostic(line);
   }
   assert.equal(code, 0, `${stdout}\n${stderr}`);
+  assert.match(stdout, /^ℹ skipped 0$/m);
 }
