@@ -25,6 +25,12 @@ type Task = (environment: JobEnvironment, logger: Logger, signal: AbortSignal) =
 const ATTEMPTS_MAX = 6;
 const RETRY_MS = 5_000;
 
+/**
+ * How long a task waits for SIGTERM after it has completed its Job. If it exits just as the kubelet stops it,
+ * containerd's stop fails, and the kubelet leaves native sidecars running for the entire grace period.
+ */
+const STOP_MS_MAX = 10_000;
+
 /** Returns a task that ends its Job after `task`. Kubernetes itself handles a Pod that is being deleted. */
 export function thenEndJob(task: Task): Task {
   return async (environment, logger, signal) => {
@@ -79,7 +85,11 @@ export async function annotateOwnJob(
   }
 }
 
-async function endJob(context: OwnJobContext, failure: TaskFailure, signal: AbortSignal): Promise<void> {
+export async function endJob(
+  context: OwnJobContext,
+  failure: TaskFailure,
+  signal: AbortSignal,
+): Promise<void> {
   const { api, config } = context;
   const { pod, job } = await findOwnJob(context, signal);
   if (pod === undefined || job === undefined) {
@@ -109,6 +119,7 @@ async function endJob(context: OwnJobContext, failure: TaskFailure, signal: Abor
   if (failure === undefined) {
     // An indexed Job that needs no more completions is complete, and Kubernetes deletes its Pod.
     await patchJob({ completions: 0, parallelism: 0 });
+    await pause(STOP_MS_MAX, signal);
   } else {
     // The Pod fails and keeps its log, as it would without the sidecar.
     const { name, uid } = pod.metadata;
