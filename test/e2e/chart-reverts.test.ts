@@ -100,9 +100,9 @@ e2eTest('a minor upgrade is rolled back while it is still progressing', { minute
   const writer = await startWriter({ testbed, space: testbed.space, name: NAME }, [], `${NAME}-connection`);
   const [first, second] = [0, 1].map((ordinal) => view.pod(`${NAME}-${ordinal}`)?.uid);
   await release.assertRefused(
-    { version: '3.6.16', readinessProbe: { initialDelaySeconds: 30 } },
+    { version: '3.6.16', readinessProbe: { initialDelaySeconds: 60 } },
     /deadline exceeded|timed out/,
-    '--timeout=25s',
+    '--timeout=60s',
   );
   await view.until('the second Pod is being replaced', () => view.pod(`${NAME}-1`)?.uid !== second);
   await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
