@@ -20,11 +20,14 @@ export function removeMember(
   message: string,
 ): DecisionOf<'remove-orphan'> {
   // A voter that cannot reach the member skips etcd's quorum check, so the leader may be right to reject the removal.
-  const remaining = votersOf(quorum.members).filter(({ id }) => id !== memberId);
-  const responding = remaining.filter(({ contact }) => contact.kind === 'answers');
-  const keepsQuorum = responding.length >= quorumOf(remaining.length);
-
+  const keepsQuorum = keepsQuorumWithout(quorum, memberId);
   const askedMs = nowMs - (history.requestingSinceMs ?? nowMs);
   const { clientUrl } = chooseVoterForChange(quorum, askedMs, ({ id }) => keepsQuorum && id !== memberId);
   return { kind: 'remove-orphan', stage: 'serving', reason, message, memberId, voterUrl: clientUrl };
+}
+
+/** Returns whether enough of the other voters respond to form a quorum after the member is removed. */
+export function keepsQuorumWithout({ members }: Quorum, memberId: EtcdId): boolean {
+  const remaining = votersOf(members).filter(({ id }) => id !== memberId);
+  return remaining.filter(({ contact }) => contact.kind === 'answers').length >= quorumOf(remaining.length);
 }

@@ -1,13 +1,13 @@
 /** Removes the members of this cluster from the source of a live migration, one at a time. */
 import type { Decision, Stage } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { quorumOf, votersOf } from '../../../model/member.ts';
+import { votersOf } from '../../../model/member.ts';
 import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import { ORDINAL_MAX, ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
 import { wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
-import { removeMember } from '../membership/remove-member.ts';
+import { keepsQuorumWithout, removeMember } from '../membership/remove-member.ts';
 import { migrationOf } from './join-source.ts';
 
 /**
@@ -64,9 +64,8 @@ function leaveSource(view: MemberView, quorum: Quorum, why: string): Decision {
     );
   }
 
-  const remaining = votersOf(quorum.members).filter(({ id }) => id !== next.id);
-  const target = remaining.find((member) => isSourceMember(names, member) && responds(member));
-  if (target === undefined || remaining.filter(responds).length < quorumOf(remaining.length)) {
+  const target = votersOf(quorum.members).find((member) => isSourceMember(names, member) && responds(member));
+  if (target === undefined || !keepsQuorumWithout(quorum, next.id)) {
     return wait(
       'gated',
       'LeavingSource',
