@@ -34,10 +34,6 @@ async function requestBlockedRestore({ space: { kubectl } }: Testbed, release: H
   return () => kubectl.must(['delete', 'quota', 'volumes']);
 }
 
-async function statusesOf(release: HelmRelease) {
-  return JSON.parse(await release.etcdctl('endpoint', 'status', '--cluster', '--write-out=json'));
-}
-
 async function fillDatabase({ space: { kubectl } }: Testbed, release: HelmRelease): Promise<void> {
   const put = ['exec', '-i', `${NAME}-0`, '-c', 'etcd', '--', 'etcdctl', '--user=app:secret', 'put', 'large'];
   // The agents may disarm the first alarms, after they have defragmented.
@@ -98,16 +94,14 @@ e2eTest('a release goes through six incidents without losing a write', { minutes
 
   await writer.section('full database');
   await fillDatabase(testbed, release);
-  await release.etcdctl('compact', String((await statusesOf(release))[0].Status.header.revision));
+  await release.etcdctl('compact', String((await release.statuses())[0].header.revision));
   await writer.untilMore(500);
 
   // The leader survives, because only the leader is certain to have every acknowledged write.
   await writer.section('lost quorum');
-  const leader = (await statusesOf(release)).find(
-    ({ Status }: { Status: { leader: number; header: { member_id: number } } }) =>
-      Status.leader === Status.header.member_id,
-  );
-  const lost = PODS.filter((pod) => !leader.Endpoint.includes(pod));
+  const survivor = (await release.statuses()).findIndex(({ leader, header }) => leader === header.member_id);
+  assert.notEqual(survivor, -1, 'a member leads');
+  const lost = PODS.toSpliced(survivor, 1);
   await kubectl.must(['delete', 'pvc', ...lost.map((pod) => `data-${pod}`), '--wait=false']);
   await kubectl.must(['delete', 'pod', ...lost, '--grace-period=1']);
   await view.until('no member serves', () => PODS.every((pod) => !view.pod(pod)?.ready));
@@ -162,5 +156,5 @@ e2eTest('F41: a scale-down brings back the voters that could not leave', { minut
 
   await release.apply({ replicaCount: 1 });
   assert.match(await release.etcdctl('get', 'kept'), /yes/);
-  assert.equal((await statusesOf(release)).length, 1);
+  assert.equal((await release.etcdctl('member', 'list')).trim().split('\n').length, 1);
 });

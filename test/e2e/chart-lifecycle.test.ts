@@ -35,7 +35,7 @@ e2eTest('a parent chart scales, heals, upgrades and restores its etcd', { minute
     version: '3.6.16',
     resources: resourcesWith({ memory: '100Mi' }, '600Mi'),
   });
-  assert.equal((await release.etcdctl('endpoint', 'status', '--cluster')).match(/, 3\.6\.16,/g)?.length, 3);
+  assert.deepEqual(await release.versions(), ['3.6.16']);
   await release.assertRefused({ version: '3.5.35' }, /does not downgrade/);
   await writer.section('from 3 to 1 with a restart');
   await release.apply({ replicaCount: 1, logLevel: 'warn' });

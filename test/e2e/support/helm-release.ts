@@ -105,6 +105,15 @@ function clusterStepsOf({ space: { kubectl, view }, signal }: Testbed) {
   const secret = async (name: string, key: string): Promise<string> =>
     atob(JSON.parse(await kubectl.must(['get', 'secret', name, '-o=json'])).data[key] ?? '');
   const etcdctl = ['exec', `${NAME}-0`, '-c', 'etcd', '--', 'etcdctl'];
+  /** Asks each of three members from its own Pod, because DNS caches may still have the addresses of replaced Pods. */
+  const statuses = async () => {
+    const user = `--user=root:${await secret(`${NAME}-connection`, 'password')}`;
+    const status = ['-c', 'etcd', '--', 'etcdctl', user, 'endpoint', 'status', '--write-out=json'];
+    const outputs = await Promise.all(
+      ordinalsOf(3).map((ordinal) => kubectl.must(['exec', `${NAME}-${ordinal}`, ...status])),
+    );
+    return outputs.map((output) => JSON.parse(output)[0].Status);
+  };
   return {
     secret,
     untilReady: (size: number) =>
@@ -132,21 +141,8 @@ function clusterStepsOf({ space: { kubectl, view }, signal }: Testbed) {
       const password = await secret(`${NAME}-connection`, 'password');
       return kubectl.must([...etcdctl, ...(password ? [`--user=root:${password}`] : []), ...args]);
     },
-    /** Asks each member from its own Pod, because DNS caches may still have the addresses of replaced Pods. */
-    versions: async () => {
-      const status = [
-        'etcdctl',
-        `--user=root:${await secret(`${NAME}-connection`, 'password')}`,
-        'endpoint',
-        'status',
-      ];
-      const lines = await Promise.all(
-        ordinalsOf(3).map((ordinal) =>
-          kubectl.must(['exec', `${NAME}-${ordinal}`, '-c', 'etcd', '--', ...status]),
-        ),
-      );
-      return [...new Set(lines.map((line) => line.split(', ')[2]))];
-    },
+    statuses,
+    versions: async () => [...new Set((await statuses()).map(({ version }) => version))],
     backUp: async (job: string) => {
       await kubectl.must(['create', 'job', job, `--from=cronjob/${NAME}-backup`]);
       await kubectl.must(['wait', `job/${job}`, '--for=condition=Complete', '--timeout=50s']);
