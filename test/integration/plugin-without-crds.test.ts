@@ -57,4 +57,17 @@ it('status and why find a release and its Jobs without the CRDs', async (t) => {
   const jobs = (await type('tenant', 'why', 'shop-etcd')).match(/(?<=Job )shop-etcd-setup-\w+/g);
   assert.deepEqual(jobs, [setup.metadata.name], 'a leftover setup Job is ignored');
   assert.match(await type('tenant', 'why', 'shop'), /not found.*shop-etcd/);
+
+  const path = `/apis/batch/v1/namespaces/default/jobs/${setup.metadata.name}`;
+  const job = Object((await client.send('GET', path)).body);
+  const ended = await client.send('PUT', path, {
+    ...job,
+    spec: { ...job.spec, completions: 0, parallelism: 0 },
+  });
+  assert.equal(ended.status, 200, JSON.stringify(ended.body));
+  assert.doesNotMatch(
+    await type('tenant', 'why', 'shop-etcd'),
+    /Job shop-etcd-setup/,
+    'a Job that has completed itself is not reported while its Pod terminates',
+  );
 });

@@ -152,7 +152,7 @@ async function readReleaseJobs(
 
   return Promise.all(
     newest
-      .filter((job) => conditionOf(job, 'Complete') === undefined)
+      .filter((job) => !hasSucceeded(job))
       .map(async (job) => {
         const pod = allPods.findLast(({ metadata }) => metadata.labels?.['job-name'] === job.metadata.name);
         const detail =
@@ -179,6 +179,11 @@ function labelOf({ spec }: Job, label: string): string | undefined {
 
 function conditionOf({ status }: Job, type: string) {
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
+}
+
+/** Helm 3 returns when a Job needs no more completions. The condition follows only after its Pod has terminated. */
+function hasSucceeded(job: Job): boolean {
+  return conditionOf(job, 'Complete') !== undefined || job.spec?.completions === 0;
 }
 
 function stateOf(job: Job, pod: Pod | undefined): ReleaseJob['state'] {
