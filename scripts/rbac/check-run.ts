@@ -54,7 +54,7 @@ const TEST_ACCOUNT = /:(plugin-user|released-operator)$/;
 const CLUSTER = 'demo';
 
 export function checkRunPermissions(audited: AuditedRun): PermissionReport {
-  const run = { ...audited, calls: audited.calls.filter((call) => !isPasswordSyncCall(call)) };
+  const run = { ...audited, calls: audited.calls.filter((call) => !dependsOnValues(call)) };
   const { calls, isTestNamespace, operator, isFullRun } = run;
   const agentCalls = calls.flatMap((call) => asAgentCall(call, isTestNamespace) ?? []);
   const reports = [
@@ -198,9 +198,13 @@ function agentPermissions(): readonly Permission[] {
 /** The Roles of the etcd chart's Jobs are not compared with their calls. A denied call still fails the run. */
 const CHART_JOB_ACCOUNT = /-etcd-(prepare|setup|backup|defrag)$/;
 
-/** The values of a release decide which Secrets its agents may use, and a rollback revokes that while the agents run. */
-function isPasswordSyncCall({ account, resource }: AuditedCall): boolean {
-  return account.endsWith(':shop-etcd-agent') && resource === 'secrets';
+/**
+ * The values of a release decide whether its agents may delete member Pods, and which Secrets they may use. A rollback
+ * revokes the access to Secrets while the agents run.
+ */
+function dependsOnValues({ account, resource, verb, isAllowed }: AuditedCall): boolean {
+  const isRestart = resource === 'pods' && verb === 'delete' && isAllowed;
+  return account.endsWith(':shop-etcd-agent') && (resource === 'secrets' || isRestart);
 }
 
 /** Placeholder settings, because no Role depends on them. */

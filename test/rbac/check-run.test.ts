@@ -69,6 +69,19 @@ describe('the permission check of a test run', () => {
     assert.deepEqual(check(uninstall, denied), []);
   });
 
+  it('accepts that the agents of a release delete member Pods, but not that other agents do', () => {
+    const check = (call: AuditedCall) => problems([call], { isFullRun: false });
+    const restart = byAgent({ resource: 'pods', verb: 'delete', name: 'my-etcd-2' });
+    const inRelease = {
+      ...restart,
+      account: 'system:serviceaccount:e2e-a:shop-etcd-agent',
+      name: 'shop-etcd-2',
+    };
+    assert.deepEqual(check(inRelease), []);
+    assertProblems(check({ ...inRelease, isAllowed: false }), /was denied/);
+    assertProblems(check(restart), /not grant: delete pods/);
+  });
+
   it('reports unused permissions, but only for a full run', () => {
     assertProblems(problems(AGENTS), /operator.*never used.*: list pods$/);
     assert.match(
