@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import type { Etcd3 } from 'etcd3';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { mountFaultyDisk, NO_FAULTY_DISKS } from '../support/faulty-disk.ts';
@@ -16,6 +17,16 @@ import { until } from '../support/poll-until.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 
 const KEYS = 100;
+
+/**
+ * ext4 commits its journal, and the rename with it, when a synced file gets a new block. With free pages, neither the
+ * old nor the received database needs one. The value has whole blocks, so the WAL still ends early in a block.
+ */
+async function createFreePages(client: Etcd3): Promise<void> {
+  await client.put('filler').value(Buffer.alloc(64 * 4096, 'x'));
+  const { header } = await client.delete().key('filler');
+  await client.kv.compact({ revision: header.revision, physical: true });
+}
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`F88: after a power cut, etcd ${version} serves without the snapshot that it had installed`, {
@@ -44,6 +55,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
 
     const members = await Promise.all([start(0), start(1), start(2)]);
     t.after(() => Promise.all(members.map((member) => member.stop('SIGKILL'))));
+    await createFreePages(clients.of(members[2].clientUrl));
     await members[2].stop();
     for (let key = 0; key < KEYS; key++) {
       await clients.of(members[0].clientUrl).put(`key/${key}`).value('acknowledged');
