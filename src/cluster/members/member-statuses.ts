@@ -105,7 +105,9 @@ function lastReportOf({ version, observedAt }: MemberStatus): Partial<MemberStat
 function fromPod(context: Context, pod: ObservedPod, listed: MemberStatus | undefined): MemberStatus {
   const { observed, before } = context;
   const ready = servesClients(observed, pod);
-  const problem = describeNodeProblem(observed, pod) ?? pod.problem;
+  // The kubelet can still report the crash loop after the agent has found its cause.
+  const isDamaged = freshStatus(observed, pod)?.damage !== undefined;
+  const problem = describeNodeProblem(observed, pod) ?? (isDamaged ? undefined : pod.problem);
   const why =
     problem === undefined || ready ? {} : { reason: problem.reason, message: shortened(problem.message) };
   const status = lastStatus(pod);

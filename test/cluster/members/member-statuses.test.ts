@@ -39,6 +39,18 @@ describe('the members in the status', () => {
     });
   });
 
+  it('show damaged data instead of the crash loop that it causes', () => {
+    const problem = { reason: 'CrashLoopBackOff', message: 'container etcd: back-off 40s' };
+    const crashing = anObservedCluster().pod(2, { ready: false, problem });
+    const damaged = crashing.withAgentStatus(2, {
+      damage: 'invalid database',
+      decision: { reason: 'DataDamaged' },
+    });
+
+    assert.equal(rowOf(crashing, 'demo-2')?.reason, 'CrashLoopBackOff');
+    assert.equal(rowOf(damaged, 'demo-2')?.reason, 'DataDamaged');
+  });
+
   it('list the settings that their agents lowered', () => {
     const loweredSettings = [{ name: 'snapshot-count', requested: 10_000, effective: 2_000 }];
     const cluster = anObservedCluster().withAgentStatus(2, { loweredSettings });
