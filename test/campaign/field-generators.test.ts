@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { ETCD_CLUSTER_SCHEMA } from '../../src/api/generated/etcd-cluster-schema.ts';
 import { drawCampaign, formatCampaign } from './draw-campaign.ts';
 import { GENERATORS, UNDRAWN_FIELDS } from './field-generators.ts';
+import { readCampaigns } from './saved-campaigns.ts';
 
 const FIELDS = Object.keys(ETCD_CLUSTER_SCHEMA).flatMap((path) => /^spec\.(.*)/.exec(path)?.[1] ?? []);
 const LISTED = [...GENERATORS.keys(), ...Object.keys(UNDRAWN_FIELDS)];
@@ -35,6 +36,14 @@ describe('the campaign', () => {
     const drawn = new Set(steps.flatMap((step) => (step.kind === 'edit' ? Object.keys(step.fields) : [])));
     assert.deepEqual(
       [...GENERATORS.keys()].filter((field) => !drawn.has(field)),
+      [],
+    );
+  });
+
+  it('has only saved clusters with a NetworkPolicy, which the test cluster needs and the simulator does not', () => {
+    const blocked = readCampaigns().filter(([, { spec }]) => !spec.security?.networkPolicy);
+    assert.deepEqual(
+      blocked.map(([name]) => name),
       [],
     );
   });
