@@ -125,6 +125,7 @@ spec:
       port: 2382
       protocol: TCP
       appProtocol: http
+  ipFamilyPolicy: SingleStack
 ---
 apiVersion: v1
 kind: Service
@@ -148,6 +149,7 @@ spec:
       port: 2379
       protocol: TCP
       appProtocol: etcd-client
+  ipFamilyPolicy: SingleStack
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

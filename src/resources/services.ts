@@ -66,12 +66,11 @@ export function clientService(resolved: ResolvedSpec): AppliedObject<Service> {
 function familiesOf({ spec }: ResolvedSpec): Pick<ServiceSpec, 'ipFamilies' | 'ipFamilyPolicy'> {
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   // The policy that the API server infers for a new Service. It is set explicitly, because an existing Service would
-  // keep its old policy and the update would fail.
-  const inferred = [undefined, 'SingleStack', 'RequireDualStack'] as const;
-  const policy = ipFamilyPolicy ?? inferred[ipFamilies.length];
+  // keep its old policy.
+  const inferred = ipFamilies.length < 2 ? 'SingleStack' : 'RequireDualStack';
   return {
     ipFamilies: ipFamilies.length === 0 ? undefined : ipFamilies,
-    ipFamilyPolicy: policy,
+    ipFamilyPolicy: ipFamilyPolicy ?? inferred,
   };
 }
 

@@ -193,6 +193,7 @@ spec:
       port: 2383
       protocol: TCP
       appProtocol: https
+  ipFamilyPolicy: SingleStack
 ---
 apiVersion: v1
 kind: Service
@@ -225,6 +226,7 @@ spec:
       port: 2379
       protocol: TCP
       appProtocol: etcd-client
+  ipFamilyPolicy: SingleStack
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -189,6 +189,7 @@ spec:
       port: 2382
       protocol: TCP
       appProtocol: http
+  ipFamilyPolicy: SingleStack
 ---
 apiVersion: v1
 kind: Service
@@ -221,6 +222,7 @@ spec:
       port: 2379
       protocol: TCP
       appProtocol: etcd-client
+  ipFamilyPolicy: SingleStack
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
