@@ -40,7 +40,7 @@ describe('the members in the status', () => {
   });
 
   it('show damaged data instead of the crash loop that it causes', () => {
-    const problem = { reason: 'CrashLoopBackOff', message: 'container etcd: back-off 40s' };
+    const problem = { reason: 'CrashLoopBackOff', message: 'container etcd: backoff 40s' };
     const crashing = anObservedCluster().pod(2, { ready: false, problem });
     const damaged = crashing.withAgentStatus(2, {
       damage: 'invalid database',
