@@ -4,6 +4,7 @@ import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
 import { parseDurationMs } from '../api/parse-duration.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayVote, membershipOf } from '../cluster/members/last-known-member-list.ts';
+import { agentReportsServing } from '../cluster/members/member-health.ts';
 import { planReturn, planScaleDown } from '../cluster/scale-down.ts';
 import { checkVersionChange } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
@@ -256,19 +257,23 @@ function checkRestart(config: ChartConfig, release: ReleaseFacts): ChangeObjecti
   if (replicas === 0 || skipsHealthChecks || !changesTemplate(config, release)) {
     return undefined;
   }
-  const isReady = (ordinal: number): boolean =>
-    pods.some((pod) => pod.ordinal === ordinal && pod.ready && !pod.deleting);
+
   // Kubernetes replaces the Pods from the highest ordinal down, and does not wait for unready Pods with lower ordinals.
-  const first = ordinalsOf(replicas).findLast(isReady);
+  const ready = pods.filter((pod) => pod.ready && !pod.deleting);
+  const first = ordinalsOf(replicas).findLast((ordinal) => ready.some((pod) => pod.ordinal === ordinal));
   if (first === undefined) {
     return undefined;
   }
   if ((joinedSizeOf(release) ?? 0) > replicas) {
     return { kind: 'risk', message: `Members are still leaving the cluster. ${TO_SKIP_CHECKS}` };
   }
-  const below = ordinalsOf(first).filter((ordinal) => !isReady(ordinal));
+
+  // A Pod on a lost node stays ready for up to a minute, so readiness alone decides only if no agent confirms it.
+  const confirmed = ready.filter((pod) => agentReportsServing(release, pod));
+  const serving = confirmed.length > 0 ? confirmed : ready;
+  const below = ordinalsOf(first).filter((ordinal) => !serving.some((pod) => pod.ordinal === ordinal));
   const names = below.map((ordinal) => podNameOf(name, ordinal)).join(', ');
-  const message = `Restarting ${podNameOf(name, first)} would lose the quorum, because these members are not ready: ${names}. Fix those members first. ${TO_SKIP_CHECKS}`;
+  const message = `Restarting ${podNameOf(name, first)} would lose the quorum, because these members do not serve, or their agents do not respond: ${names}. Fix those members first. ${TO_SKIP_CHECKS}`;
   return below.length > 0 && replicas - below.length - 1 < quorumOf(replicas)
     ? { kind: 'risk', message }
     : undefined;

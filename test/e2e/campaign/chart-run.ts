@@ -54,6 +54,8 @@ export class ChartRun {
   #hasDefect = false;
   /** Kubernetes continues a rollout although an earlier Pod has failed, and the chart has no controller to stop that. */
   #isRolloutUnguarded = false;
+  #isHelmRunning = false;
+  #platformFault: Snapshot['platformFault'];
   #now!: Snapshot;
 
   constructor(
@@ -140,7 +142,9 @@ export class ChartRun {
   }
 
   async #helm(...args: string[]): Promise<string | undefined> {
+    this.#isHelmRunning = true;
     const { code, stdout, stderr } = await this.#during(this.#release.run(...args));
+    this.#isHelmRunning = false;
     const output = `${stdout}${stderr}`;
     this.#target.log(`helm ${args[0]}: ${code === 0 ? 'ok' : output.replaceAll(/\s+/g, ' ').slice(-900)}`);
     return code === 0 ? undefined : output;
@@ -332,6 +336,12 @@ export class ChartRun {
       const restores = active === undefined ? [] : [{ spec: {} }];
       const now = { ...seen, restores, cluster: { metadata: { generation: 1 }, spec } };
       this.#now = now;
+
+      // The other campaign can cut off a node at any time, also after the hook has accepted a change.
+      const isNewFault = now.platformFault !== undefined && now.platformFault !== this.#platformFault;
+      const { currentRevision, updateRevision } = now.statefulSet?.status ?? {};
+      this.#isRolloutUnguarded ||= isNewFault && (this.#isHelmRunning || currentRevision !== updateRevision);
+      this.#platformFault = now.platformFault;
 
       this.#excuses.mayStayDown = this.#hasDefect || this.#commits === 1;
       for (const { pod } of this.#isRolloutUnguarded ? now.members : []) {
