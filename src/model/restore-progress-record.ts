@@ -108,7 +108,7 @@ const finishedSchema = v.object({
   ...identity,
   outcome: v.picklist(['Completed', 'DryRun', 'Failed']),
   reason: v.string(),
-  /** Only the newest entries keep their message. */
+  /** Only the newest entries and the last completed restore keep their message and data. */
   message: v.exactOptional(v.string()),
   at: timestamp,
   data: v.exactOptional(preparedSchema),

@@ -83,12 +83,22 @@ export function finishedEntry(
 /** Appends `entry`. If old entries must be dropped, the history is marked as incomplete. */
 export function withFinished(record: RestoreRecord, entry: FinishedRestore): RestoreRecord {
   const recent = [...record.history, entry].slice(-MESSAGES_KEPT);
+  // The restores that waited for it can all fail before its status is written.
+  const lastCompleted = [...record.history, entry].findLast(({ outcome }) => outcome === 'Completed');
   const older = record.history
     .slice(0, record.history.length + 1 - recent.length)
     .filter(({ outcome }) => outcome !== 'DryRun')
-    .map(({ message: _dropped, data: _alsoDropped, ...kept }) => kept);
+    .map((each) => (each === lastCompleted ? each : withoutDetails(each)));
   const history = [...older, ...recent];
   return history.length > HISTORY_MAX
     ? { ...record, history: history.slice(-HISTORY_MAX), isHistoryIncomplete: true }
     : { ...record, history };
+}
+
+function withoutDetails({
+  message: _dropped,
+  data: _alsoDropped,
+  ...kept
+}: FinishedRestore): FinishedRestore {
+  return kept;
 }
