@@ -82,11 +82,12 @@ export function finishedEntry(
 
 /** Appends `entry`. If old entries must be dropped, the history is marked as incomplete. */
 export function withFinished(record: RestoreRecord, entry: FinishedRestore): RestoreRecord {
-  const recent = [...record.history, entry].slice(-MESSAGES_KEPT);
+  const all = [...record.history, entry];
+  const recent = all.slice(-MESSAGES_KEPT);
   // The restores that waited for it can all fail before its status is written.
-  const lastCompleted = [...record.history, entry].findLast(({ outcome }) => outcome === 'Completed');
-  const older = record.history
-    .slice(0, record.history.length + 1 - recent.length)
+  const lastCompleted = all.findLast(({ outcome }) => outcome === 'Completed');
+  const older = all
+    .slice(0, -MESSAGES_KEPT)
     .filter(({ outcome }) => outcome !== 'DryRun')
     .map((each) => (each === lastCompleted ? each : withoutDetails(each)));
   const history = [...older, ...recent];

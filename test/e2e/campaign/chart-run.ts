@@ -55,7 +55,6 @@ export class ChartRun {
   /** Kubernetes continues a rollout although an earlier Pod has failed, and the chart has no controller to stop that. */
   #isRolloutUnguarded = false;
   #isHelmRunning = false;
-  #platformFault: Snapshot['platformFault'];
   #now!: Snapshot;
 
   constructor(
@@ -335,13 +334,12 @@ export class ChartRun {
       const spec = { size: seen.statefulSet?.spec.replicas, version: 'v4' };
       const restores = active === undefined ? [] : [{ spec: {} }];
       const now = { ...seen, restores, cluster: { metadata: { generation: 1 }, spec } };
+      const isNewFault = now.platformFault !== undefined && now.platformFault !== this.#now?.platformFault;
       this.#now = now;
 
       // The other campaign can cut off a node at any time, also after the hook has accepted a change.
-      const isNewFault = now.platformFault !== undefined && now.platformFault !== this.#platformFault;
       const { currentRevision, updateRevision } = now.statefulSet?.status ?? {};
       this.#isRolloutUnguarded ||= isNewFault && (this.#isHelmRunning || currentRevision !== updateRevision);
-      this.#platformFault = now.platformFault;
 
       this.#excuses.mayStayDown = this.#hasDefect || this.#commits === 1;
       for (const { pod } of this.#isRolloutUnguarded ? now.members : []) {
