@@ -145,9 +145,14 @@ export class Monitor {
 
   /** A version that has never run must not start in a Pod that was created after the spec stopped requesting it. */
   #checkVersions(now: Snapshot): void {
-    const { version, pause } = now.cluster.spec;
-    const isUnseen =
-      pause === true || now.cluster.status?.observedGeneration !== now.cluster.metadata.generation;
+    const { version } = now.cluster.spec;
+    // The operator can have reverted the template at any time since the previous snapshot.
+    const isReverted = now.statefulSet !== undefined && versionOf(now.statefulSet.spec.template) === version;
+    const before = isReverted ? (this.#previous ?? now) : now;
+    const isUnseen = [before, now].some(
+      ({ cluster }) =>
+        cluster.spec.pause === true || cluster.status?.observedGeneration !== now.cluster.metadata.generation,
+    );
     // A hibernated cluster gets Pods only after the operator has seen the spec that resumes it.
     for (const [each, requestedMs] of this.#previous?.statefulSet?.spec.replicas === 0
       ? this.#requestedMs
