@@ -78,7 +78,8 @@ export async function loadRenewedCa(
     member: string,
     question: (pod: ObservedPod) => Promise<T>,
   ): Promise<T | undefined> => {
-    const pod = others.find((each) => each.name === member && !each.deleting);
+    // Clients reach a member through the Service only after the kubelet has seen it serve.
+    const pod = others.find((each) => each.name === member && each.ready && !each.deleting);
     return pod && question(pod);
   };
   const result =

@@ -11,6 +11,8 @@ type Options = {
   readonly rejectsPeers?: boolean;
   readonly isRollingOut?: boolean;
   readonly isEphemeral?: boolean;
+  /** The Pod whose etcd serves, which the kubelet has not noticed yet. */
+  readonly unready?: string;
 };
 
 const certificatesIn = (state: State | undefined) =>
@@ -24,7 +26,10 @@ async function stoppedIn(states: readonly State[], options: Options = {}): Promi
   const members = Object(states.map((_, ordinal) => ({ peerUrl: peerUrlOf(NAMES, ordinal) })));
   const objectOf = (kind: string, name: string) =>
     kind === 'Pod'
-      ? { metadata: { name, uid: name, labels: { 'controller-revision-hash': 'one' } } }
+      ? {
+          metadata: { name, uid: name, labels: { 'controller-revision-hash': 'one' } },
+          status: { containerStatuses: [{ name: 'etcd', ready: name !== options.unready }] },
+        }
       : {
           metadata: { name, uid: name },
           spec: { replicas: states.length },
@@ -69,6 +74,11 @@ describe('after a renewal of the CA', () => {
 
   it('a member keeps its Pod while no member has served with the current template', async () => {
     assert.deepEqual(await stoppedIn(['mounted', 'mounted', 'mounted'], { isRollingOut: true }), []);
+  });
+
+  it('a member waits until the Service has the member that has restarted', async () => {
+    const unready = podNameOf(NAMES.cluster, 2);
+    assert.deepEqual(await stoppedIn(['mounted', 'mounted', 'loaded'], { unready }), []);
   });
 
   it('a member without a PVC restarts only etcd', async () => {
