@@ -146,13 +146,7 @@ export class Monitor {
   /** A version that has never run must not start in a Pod that was created after the spec stopped requesting it. */
   #checkVersions(now: Snapshot): void {
     const { version } = now.cluster.spec;
-    // The operator can have reverted the template at any time since the previous snapshot.
-    const isReverted = now.statefulSet !== undefined && versionOf(now.statefulSet.spec.template) === version;
-    const before = isReverted ? (this.#previous ?? now) : now;
-    const isUnseen = [before, now].some(
-      ({ cluster }) =>
-        cluster.spec.pause === true || cluster.status?.observedGeneration !== now.cluster.metadata.generation,
-    );
+    const isUnseen = mayBeUnseen(this.#previous ?? now, now);
     // A hibernated cluster gets Pods only after the operator has seen the spec that resumes it.
     for (const [each, requestedMs] of this.#previous?.statefulSet?.spec.replicas === 0
       ? this.#requestedMs
@@ -182,6 +176,16 @@ export class Monitor {
       this.#requestedMs.set(versionOf(pod), Number.POSITIVE_INFINITY);
     }
   }
+}
+
+/** Returns whether the operator may not have acted on the spec yet, or has done so only since the previous snapshot. */
+function mayBeUnseen(previous: Snapshot, now: Snapshot): boolean {
+  const { metadata, spec } = now.cluster;
+  const hasActed = now.statefulSet !== undefined && versionOf(now.statefulSet.spec.template) === spec.version;
+  return (hasActed ? [previous, now] : [now]).some(
+    ({ cluster }) =>
+      cluster.spec.pause === true || cluster.status?.observedGeneration !== metadata.generation,
+  );
 }
 
 export function isDeleting(object: AnyModel): boolean {
