@@ -268,9 +268,9 @@ function checkRestart(config: ChartConfig, release: ReleaseFacts): ChangeObjecti
     return { kind: 'risk', message: `Members are still leaving the cluster. ${TO_SKIP_CHECKS}` };
   }
 
-  // A Pod on a lost node stays ready for up to a minute, so readiness alone decides only if no agent confirms it.
+  // A Pod on a lost node stays ready for up to a minute, so readiness alone decides only if no agent can confirm it.
   const confirmed = ready.filter((pod) => agentReportsServing(release, pod));
-  const serving = confirmed.length > 0 ? confirmed : ready;
+  const serving = ready.filter((pod) => confirmed.length === 0 || confirmed.includes(pod) || pod.hasNoAgent);
   const below = ordinalsOf(first).filter((ordinal) => !serving.some((pod) => pod.ordinal === ordinal));
   const names = below.map((ordinal) => podNameOf(name, ordinal)).join(', ');
   const message = `Restarting ${podNameOf(name, first)} would lose the quorum, because these members do not serve, or their agents do not respond: ${names}. Fix those members first. ${TO_SKIP_CHECKS}`;

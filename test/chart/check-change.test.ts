@@ -92,6 +92,11 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
     release(THREE.stuck(1, 'Unschedulable').withUnreachableAgents(2)),
     /^risk.*Restarting demo-2 .*demo-1/,
   ],
+  [
+    'a restart during a switch, while the Pods of the old chart have no agents',
+    RESTART,
+    release(THREE.withUnreachableAgents(0, 1).pod(0, { hasNoAgent: true }).pod(1, { hasNoAgent: true })),
+  ],
   ['a restart while the hook reaches no agent', RESTART, release(THREE.withUnreachableAgents(0, 1, 2))],
   ['a restart with a spare voter', { ...RESTART, size: 5 }, down(5, 0)],
   ['a restart without any ready member', RESTART, down(3, 0, 1, 2)],

@@ -88,6 +88,8 @@ export type ObservedPod = {
   readonly ready: boolean;
   /** Whether the etcd container is running, even if etcd is still waiting for its configuration. */
   readonly etcdRuns: boolean;
+  /** Set for a ready Pod of the Bitnami chart during a switch. */
+  readonly hasNoAgent?: boolean;
   /** Set if the last termination of etcd was an OOM kill. */
   readonly oomKillTime?: string;
   /** The revision of the template that the Pod was created from. */

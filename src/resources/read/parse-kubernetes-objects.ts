@@ -18,6 +18,7 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import { MIGRATION_KEY } from '../../model/migration/migration-record.ts';
 import { parseWithRestores } from '../../model/restore/config-map-state.ts';
+import { AGENT_CONTAINER } from '../agent-container.ts';
 import { APPLIED_BY_ANNOTATION, appliedByIn } from '../applied-by-annotation.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { CONFIGURATION_ANNOTATION, parseConfigurationRecord } from '../configuration-record.ts';
@@ -155,6 +156,9 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
   const oomKill = [etcd?.state?.terminated, etcd?.lastState?.terminated].find(
     (end) => end?.reason === 'OOMKilled',
   );
+  const hasAgent = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
+    ({ name }) => name === AGENT_CONTAINER,
+  );
   const image = spec?.containers?.find(({ name }) => name === parts.etcdContainer)?.image;
   const { deletionTimestamp } = metadata;
   const isLost = isNodeLost(status?.conditions ?? []);
@@ -170,6 +174,7 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     ...(deletionTimestamp == null ? {} : { endsByMs: Date.parse(deletionTimestamp) }),
     ready: etcd?.ready === true && !isLost,
     etcdRuns: etcd?.state?.running != null,
+    ...(etcd?.ready === true && !hasAgent && { hasNoAgent: true }),
     ...(oomKill?.finishedAt && { oomKillTime: oomKill.finishedAt }),
     revision: metadata.labels?.[REVISION_LABEL],
     version: versionIn(metadata.labels),

@@ -102,6 +102,10 @@ describe('readPod', () => {
     assert.equal(pod?.endsByMs, Date.parse(deletionTimestamp));
   });
 
+  it('recognizes a Pod of another chart, which has no agent', () => {
+    assert.equal(readPod(aPodObject({ initContainerStatuses: [] }), PARTS)?.hasNoAgent, true);
+  });
+
   it('derives readiness from the etcd container only, regardless of the agent', () => {
     const deadAgent = aPodObject({
       ...conditions('False', 'False'),
