@@ -125,7 +125,6 @@ spec:
       port: 2382
       protocol: TCP
       appProtocol: http
-  ipFamilyPolicy: SingleStack
 ---
 apiVersion: v1
 kind: Service
@@ -149,7 +148,6 @@ spec:
       port: 2379
       protocol: TCP
       appProtocol: etcd-client
-  ipFamilyPolicy: SingleStack
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -66,12 +66,22 @@ export function clientService(resolved: ResolvedSpec): AppliedObject<Service> {
 function familiesOf({ spec }: ResolvedSpec): Pick<ServiceSpec, 'ipFamilies' | 'ipFamilyPolicy'> {
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   // The policy that the API server infers for a new Service. It is set explicitly, because an existing Service would
-  // keep its old policy.
-  const inferred = ipFamilies.length < 2 ? 'SingleStack' : 'RequireDualStack';
+  // keep its old policy and the update would fail.
+  const inferred = [undefined, 'SingleStack', 'RequireDualStack'] as const;
+  const policy = ipFamilyPolicy ?? inferred[ipFamilies.length];
   return {
     ipFamilies: ipFamilies.length === 0 ? undefined : ipFamilies,
-    ipFamilyPolicy: ipFamilyPolicy ?? inferred,
+    ipFamilyPolicy: policy,
   };
+}
+
+/**
+ * Makes the default policy explicit, because a Service keeps its policy if an update omits it. This would also revert
+ * the policy of another tool, so it is only for a Service whose policy came from the spec.
+ */
+export function withFamilyPolicy<T extends AppliedObject & Pick<Service, 'spec'>>(service: T): T {
+  const { ipFamilyPolicy = 'SingleStack', ...spec } = service.spec ?? {};
+  return { ...service, spec: { ...spec, ipFamilyPolicy } };
 }
 
 function portOf(name: string, port: number, appProtocol: string): ServicePort {

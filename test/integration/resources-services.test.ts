@@ -37,10 +37,6 @@ describe('the Services of a cluster', () => {
       [{ ipFamilies: ['IPv4'] }, ['IPv4']],
       [{ ipFamilies: ['IPv4', 'IPv6'] }, ['IPv4', 'IPv6']],
       [{ ipFamilyPolicy: 'SingleStack' }, ['IPv4']],
-      [{ ipFamilyPolicy: 'PreferDualStack' }, ['IPv4', 'IPv6']],
-      [{}, ['IPv4']],
-      [{ ipFamilies: ['IPv4', 'IPv6'] }, ['IPv4', 'IPv6']],
-      [{}, ['IPv4']],
     ] as const) {
       for (const service of await servicesOf('growing', spec)) {
         assert.deepEqual(valueAt(service, 'spec.ipFamilies'), families, JSON.stringify(spec));

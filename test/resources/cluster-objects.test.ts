@@ -172,7 +172,7 @@ describe('the Services', () => {
         ({ spec: { ipFamilies, ipFamilyPolicy } }) => [ipFamilies, ipFamilyPolicy],
       );
     const twice = (...one: readonly unknown[]) => [one, one];
-    assert.deepEqual(familiesOf({}), twice(undefined, 'SingleStack'));
+    assert.deepEqual(familiesOf({}), twice(undefined, undefined));
     assert.deepEqual(familiesOf({ ipFamilies: ['IPv6'] }), twice(['IPv6'], 'SingleStack'));
     assert.deepEqual(
       familiesOf({ ipFamilies: ['IPv6', 'IPv4'] }),

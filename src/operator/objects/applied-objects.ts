@@ -9,10 +9,11 @@ import type { Failure, Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import type { KubeObject, LiveObject, PartialObject } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { valueAt } from '../../api/validation/value-at-field-path.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kubernetes-resource-kinds.ts';
 import { describeRevertedEdit, editsOf } from './describe-reverted-edit.ts';
-import { controllerOf, hasSameOwner } from './ownership.ts';
+import { controllerOf, hasSameOwner, OPERATOR_FIELD_MANAGER } from './ownership.ts';
 
 /** Detects external changes to an object. `mark` is its generation, or its resourceVersion if it has no generation. */
 export type VersionMark = {
@@ -20,15 +21,19 @@ export type VersionMark = {
   readonly mark: string;
   /** The owner of an object that has only one field manager. Any other object is read before it is applied. */
   readonly soleOwner?: string | undefined;
+  /** Set for a Service whose `ipFamilyPolicy` the operator has set. */
+  readonly hasOwnFamilyPolicy?: boolean;
 };
 
 /** Returns the version mark of an object that was read from the API server. */
 export function versionMarkOf({ metadata }: Pick<LiveObject, 'metadata'>): VersionMark {
   const soleOwner = editsOf({ metadata }).length > 1 ? undefined : controllerOf({ metadata })?.uid;
+  const own = editsOf({ metadata }).find(({ manager }) => manager === OPERATOR_FIELD_MANAGER);
   return {
     uid: metadata.uid,
     mark: String(metadata.generation ?? metadata.resourceVersion),
     ...(soleOwner && { soleOwner }),
+    ...(valueAt(own?.fieldsV1, 'f:spec.f:ipFamilyPolicy') !== undefined && { hasOwnFamilyPolicy: true }),
   };
 }
 

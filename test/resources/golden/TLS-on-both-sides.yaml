@@ -193,7 +193,6 @@ spec:
       port: 2383
       protocol: TCP
       appProtocol: https
-  ipFamilyPolicy: SingleStack
 ---
 apiVersion: v1
 kind: Service
@@ -226,7 +225,6 @@ spec:
       port: 2379
       protocol: TCP
       appProtocol: etcd-client
-  ipFamilyPolicy: SingleStack
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

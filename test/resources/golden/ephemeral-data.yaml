@@ -189,7 +189,6 @@ spec:
       port: 2382
       protocol: TCP
       appProtocol: http
-  ipFamilyPolicy: SingleStack
 ---
 apiVersion: v1
 kind: Service
@@ -222,7 +221,6 @@ spec:
       port: 2379
       protocol: TCP
       appProtocol: etcd-client
-  ipFamilyPolicy: SingleStack
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

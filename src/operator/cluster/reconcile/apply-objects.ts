@@ -7,6 +7,7 @@ import { isManagedForCluster } from '../../../resources/labels.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from '../../../resources/maintenance/defrag-settings.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { withFamilyPolicy } from '../../../resources/services.ts';
 import { statefulSet } from '../../../resources/stateful-set.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import { isNameTaken } from '../../objects/applied-objects.ts';
@@ -55,8 +56,10 @@ function isForClients({ resolved: { names } }: ReconcileContext, { kind, metadat
   return kind === 'PodDisruptionBudget' || (kind === 'Service' && metadata.name === names.clientService);
 }
 
-function objectsOf({ resolved, plan }: ReconcileContext): readonly AppliedObject[] {
-  return supportingObjects(resolved, plan.size.replicas).filter(({ kind }) => kind !== CRON_JOB.kind);
+function objectsOf({ observed, resolved, plan }: ReconcileContext): readonly AppliedObject[] {
+  return supportingObjects(resolved, plan.size.replicas)
+    .filter(({ kind }) => kind !== CRON_JOB.kind)
+    .map((object) => (observed.markOf(object)?.hasOwnFamilyPolicy ? withFamilyPolicy(object) : object));
 }
 
 async function applyAll(
