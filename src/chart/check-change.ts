@@ -4,7 +4,7 @@ import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
 import { parseDurationMs } from '../api/parse-duration.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayVote, membershipOf } from '../cluster/members/last-known-member-list.ts';
-import { agentReportsServing } from '../cluster/members/member-health.ts';
+import { agentReportsServing, freshStatus, wouldNodeLossShow } from '../cluster/members/member-health.ts';
 import { planReturn, planScaleDown } from '../cluster/scale-down.ts';
 import { checkVersionChange } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
@@ -268,9 +268,14 @@ function checkRestart(config: ChartConfig, release: ReleaseFacts): ChangeObjecti
     return { kind: 'risk', message: `Members are still leaving the cluster. ${TO_SKIP_CHECKS}` };
   }
 
-  // A Pod on a lost node stays ready for up to a minute, so readiness alone decides only if no agent can confirm it.
-  const confirmed = ready.filter((pod) => agentReportsServing(release, pod));
-  const serving = ready.filter((pod) => confirmed.length === 0 || confirmed.includes(pod) || pod.hasNoAgent);
+  // Readiness lags, most of all on a lost node. It decides alone only if the agents cannot tell more.
+  const reporting = ready.filter((pod) => freshStatus(release, pod) !== undefined);
+  const confirmed = reporting.filter((pod) => agentReportsServing(release, pod));
+  const serving = ready.filter((pod) =>
+    reporting.includes(pod)
+      ? confirmed.length === 0 || confirmed.includes(pod)
+      : reporting.length === 0 || pod.hasNoAgent || wouldNodeLossShow(release, pod),
+  );
   const below = ordinalsOf(first).filter((ordinal) => !serving.some((pod) => pod.ordinal === ordinal));
   const names = below.map((ordinal) => podNameOf(name, ordinal)).join(', ');
   const message = `Restarting ${podNameOf(name, first)} would lose the quorum, because these members do not serve, or their agents do not respond: ${names}. Fix those members first. ${TO_SKIP_CHECKS}`;

@@ -53,6 +53,8 @@ const RAN_EPHEMERAL = { recorded: { ...CHART_CONFIG, ...EPHEMERAL } };
 const STOPPED = release(THREE.withoutPods().set({ replicas: 0 }));
 const deleting = <T>(objects: readonly T[]): T[] => objects.map((each) => ({ ...each, deleting: true }));
 
+const NO_LEADER = { etcd: { leaderId: null } };
+
 const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, RegExp?])[] = [
   ['an unchanged release', {}, release(THREE)],
   ['the next minor version', { version: '3.7.3', ...RESTART }, release(THREE)],
@@ -81,9 +83,20 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
     /^risk.*Restarting demo-2 .*demo-0/,
   ],
   [
+    'the same while the other members elect a new leader',
+    RESTART,
+    release(THREE.withUnreachableAgents(0).withAgentStatus(1, NO_LEADER).withAgentStatus(2, NO_LEADER)),
+    /^risk.*Restarting demo-2 .*demo-0/,
+  ],
+  [
+    'a restart while a Pod without a running agent has stayed ready for longer than a lost node would',
+    RESTART,
+    release(THREE.pod(0, { agent: { kind: 'never', polledSinceMs: THREE.observed.nowMs - 91_000 } })),
+  ],
+  [
     'a restart while a ready Pod is cut off from the other members',
     RESTART,
-    release(THREE.withAgentStatus(1, { etcd: { leaderId: null } })),
+    release(THREE.withAgentStatus(1, NO_LEADER)),
     /^risk.*Restarting demo-2 .*demo-1/,
   ],
   [

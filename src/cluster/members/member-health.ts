@@ -48,6 +48,11 @@ export function noReportSinceMs({ agent }: ObservedPod): number | undefined {
   return agent.kind === 'heard' ? agent.reportedAtMs : agent.polledSinceMs;
 }
 
+/** Returns whether the agent has not responded for so long that Kubernetes would have noticed the loss of its node. */
+export function wouldNodeLossShow({ nowMs }: At, pod: ObservedPod): boolean {
+  return nowMs - (noReportSinceMs(pod) ?? nowMs) > NODE_NOTICED_MS_MAX;
+}
+
 /** Returns whether the agent was polled and did not respond. */
 export function isAgentUnresponsive(observed: At, pod: ObservedPod): boolean {
   if (pod.agent.kind === 'heard') {
