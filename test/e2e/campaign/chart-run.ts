@@ -217,6 +217,7 @@ export class ChartRun {
     await this.#deploy();
     await this.#until('converges', 'the release has its values', (now) => hasValues(now, this.#values));
     [this.#hasDefect, this.#isRolloutUnguarded] = [false, false];
+    this.#excuses.deletedPods.clear();
     await this.#verify();
 
     const stateOf = ({ members, isOpen }: Snapshot) =>
@@ -334,7 +335,8 @@ export class ChartRun {
       const spec = { size: seen.statefulSet?.spec.replicas, version: 'v4' };
       const restores = active === undefined ? [] : [{ spec: {} }];
       const now = { ...seen, restores, cluster: { metadata: { generation: 1 }, spec } };
-      const isNewFault = now.platformFault !== undefined && now.platformFault !== this.#now?.platformFault;
+      const isNodeFault = now.platformFault === 'cutNode' || now.platformFault === 'stopNode';
+      const isNewFault = isNodeFault && now.platformFault !== this.#now?.platformFault;
       this.#now = now;
 
       // The other campaign can cut off a node at any time, also after the hook has accepted a change.
