@@ -52,6 +52,7 @@ import {
 import { planTls, type TlsPlan, tlsViewOf } from './plan-tls.ts';
 import { planVersion, type VersionPlan } from './plan-version.ts';
 import {
+  isReplacementDue,
   planVolumeReplacement,
   type VolumeReplacement,
   whyDataDoesNotFit,
@@ -197,7 +198,7 @@ function planChanges(planning: Planning): ClusterPlan {
 
   const hasOtherChanges =
     unfit !== undefined ||
-    replacement.kind !== 'none' ||
+    isReplacementDue(observed, replacement) ||
     (served !== undefined && !haveSamePods(desired, served));
   const targetSize = planTargetSize(observed, hasOtherChanges);
   const goal = withSpec(observed, withStorage({ ...cluster.spec, size: targetSize }));

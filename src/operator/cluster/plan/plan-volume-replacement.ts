@@ -85,9 +85,18 @@ export function whyDataDoesNotFit(observed: ObservedCluster): string | undefined
     : undefined;
 }
 
+function hasVolumesToKeep(observed: ObservedCluster): boolean {
+  return formationOf(observed) === 'Formed' && !isEphemeral(observed) && !isMigrating(observed);
+}
+
+/** Returns whether a replacement is due. Without a quorum, it can be due although it has no next step. */
+export function isReplacementDue(observed: ObservedCluster, next: VolumeReplacement): boolean {
+  return next.kind !== 'none' || (hasVolumesToKeep(observed) && hasOutdatedTemplate(observed));
+}
+
 export function planVolumeReplacement(observed: ObservedCluster): VolumeReplacement {
   const { claims, pods, statefulSet, cluster } = observed;
-  if (formationOf(observed) !== 'Formed' || isEphemeral(observed) || isMigrating(observed)) {
+  if (!hasVolumesToKeep(observed)) {
     return { kind: 'none' };
   }
   const due = findOutdatedVolumes(observed);

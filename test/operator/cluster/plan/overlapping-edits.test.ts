@@ -196,6 +196,20 @@ describe('volumes', () => {
     assert.match(edited.status.message ?? '', /scale-down to 1 follows/);
     assert.equal(anObservedCluster(5).served().withSpec({ size: 1, storage: other }).plan.size.replicas, 3);
   });
+
+  it('hold back that scale-down also while no member serves, as at the end of a restore', () => {
+    const planFor = (storageClassName: string) => {
+      const { observed } = anObservedCluster()
+        .served()
+        .starting(0, 1, 2)
+        .withSpec({ size: 1, storage: { updateStrategy: 'Replace', storageClassName } });
+      const claims = observed.claims.map((claim) => ({ ...claim, storageClassName: 'slow' }));
+      const claimTemplate = { storageClassName: 'slow', requestedBytes: 2 ** 30, createdAtMs: 0 };
+      return planCluster({ ...observed, claims, claimTemplate });
+    };
+    assert.deepEqual([planFor('fast').targetSize, planFor('fast').volumes.kind], [3, 'none']);
+    assert.equal(planFor('slow').targetSize, 1);
+  });
 });
 
 describe('a scale-down to one member', () => {
