@@ -129,6 +129,16 @@ describe('the latest state', () => {
     assert.equal(await world.names({ history: 'a1', untilRevision: 2 }), 'base');
   });
 
+  it('is not the empty cluster after the volumes went back to before the first write', async (t) => {
+    const world = aWorld(t);
+    await world.put('precious');
+    await world.backUp();
+    world.etcd = world.etcd.rolledBackTo(1n);
+    await world.backUp();
+    assert.equal(await world.names({ schedule: 'nightly', clusterUid: world.cluster.uid }), 'precious');
+    assert.equal(await world.names({ history: 'a1.2' }), '');
+  });
+
   it('is the highest revision, regardless of the timestamps', async (t) => {
     const world = aWorld(t);
     world.skewMs = 86_400_000;
