@@ -60,10 +60,13 @@ e2eTest(
         const rolled = rollOut(cluster);
         await installRelease(testbed, release);
         assertOneByOne(await rolled);
+        if (release === last) {
+          // That release can replace the leader before the followers reach each other. One then has no leader for a while.
+          await assertMembers(cluster);
+        }
         times.push(await mark(phase));
       }
       await writer.finish();
-      await assertMembers(cluster);
       await assertEqualHashes(cluster);
 
       const rolled = rollOut(cluster);

@@ -28,15 +28,15 @@ async function forward({ pathname, searchParams }: URL, body: string): Promise<s
     return '{}';
   }
   const client = clientOf(searchParams.get('host') ?? '', searchParams.get('address') ?? undefined);
-  for (let attempt = 1; ; attempt++) {
+  const failures: string[] = [];
+  while (failures.length < TRIES_MAX) {
     try {
       return await client.ask(searchParams.get('path') ?? '/', JSON.parse(body), ASK_MS_MAX);
     } catch (error) {
-      if (attempt >= TRIES_MAX) {
-        throw error;
-      }
+      failures.push(error instanceof Error ? error.message : String(error));
     }
   }
+  throw new Error(failures.join(', then '));
 }
 
 function clientOf(host: string, address: string | undefined): GatewayClient {
