@@ -78,10 +78,14 @@ function recordProblems(observed: ObservedCluster): readonly Part[] {
  */
 function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
   const size = desiredSizeOf(observed);
+  // A scale-down can be on hold.
+  const kept = observed.pods.filter(
+    ({ ordinal, deleting }) => !deleting && ordinal < (observed.statefulSet?.replicas ?? 0),
+  );
   const voters = membershipOf(observed).members.filter(
     (member) =>
       mayVote(member) &&
-      (member.ordinal ?? 0) < size &&
+      ((member.ordinal ?? 0) < size || kept.some(({ name }) => name === member.name)) &&
       !hasSourceMark(member.name) &&
       (member.role !== 'Unstarted' || !isMigrating(observed)),
   );

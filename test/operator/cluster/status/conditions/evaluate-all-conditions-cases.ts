@@ -125,6 +125,11 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ['the cluster is hibernated', anObservedCluster(0), 'False Settled'],
   ],
   Degraded: [
+    [
+      'a member is down while its scale-down is on hold',
+      healthy.gated(2, 'OwnData').withSpec({ size: 1, resources: { requests: { cpu: '1' } } }),
+      'True VotersUnhealthy',
+    ],
     ['all serve', healthy, 'False AllVotersServe'],
     ['the cluster was never formed', aNewCluster(), 'False NotRunning'],
     ['the cluster is hibernated', anObservedCluster(0).listing(aRow(0)), 'False NotRunning'],
