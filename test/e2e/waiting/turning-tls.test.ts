@@ -1,7 +1,9 @@
 /** Enables and disables TLS. The operator gives clients time to switch. */
 import assert from 'node:assert/strict';
+import { TLS_ANNOTATION } from '../../../src/resources/tls-mode.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { assertInvariants } from '../support/oracle.ts';
+import { assertInvariants, assertMembers } from '../support/oracle.ts';
+import { replacePods } from '../support/replace-pods.ts';
 import { seconds } from '../support/seconds.ts';
 import { TLS } from '../support/security-mode.ts';
 import { applyCluster } from '../support/test-cluster.ts';
@@ -34,3 +36,33 @@ e2eTest('TLS is enabled and disabled again while clients write', { minutes: 20 }
   }
   await assertInvariants(cluster, { size: 3, writer });
 });
+
+e2eTest(
+  'the switch of the peers completes although all Pods restart at once',
+  { minutes: 20 },
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: {} } });
+    await cluster.untilSettled({ size: 3 });
+    const { view } = cluster.space;
+    const { clusterID } = cluster.status();
+
+    for (const [tls, step, reason] of [
+      [{ enabled: true, clientTLSEnabled: false }, 'client=plain,peer=tls', 'Encrypted'],
+      [{ enabled: false }, 'client=plain,peer=prepared', 'PlainText'],
+    ] as const) {
+      await cluster.edit({ security: { tls } });
+      await view.until(
+        `the Pod template has the mode ${step}`,
+        () => JSON.stringify(view.statefulSet(cluster.name)).includes(`"${TLS_ANNOTATION}":"${step}"`),
+        SWITCH_MS_MAX,
+      );
+      // Kubernetes re-creates the Pods before any member has updated its peer URL.
+      await replacePods(cluster, ['demo-0', 'demo-1', 'demo-2']);
+
+      await untilReason(cluster, 'TLSReady', reason, SWITCH_MS_MAX);
+      await cluster.untilSettled({ size: 3 });
+      await assertMembers(cluster);
+      assert.equal(cluster.status().clusterID, clusterID);
+    }
+  },
+);

@@ -134,6 +134,37 @@ describe('a switch to TLS', () => {
     assert.equal(last.pod(0, { tls: ON }).condition('TLSReady'), 'True Encrypted');
   });
 
+  for (const [name, security, from, to] of [
+    ['on', { tls: {} }, INTERMEDIATE, ON],
+    ['off', {}, ON, INTERMEDIATE],
+  ] as const) {
+    /** Returns a cluster whose members of these ordinals have restarted in the next mode, and find no leader. */
+    const restarted = (size: number, ...ordinals: number[]): AnObservedCluster => {
+      const edited = anObservedCluster(size).withSpec({ security }).withTls(from);
+      const { spec } = edited.plan.configuration;
+      const configurations = { applied: { spec, tls: to }, served: { spec, tls: from } };
+      const changing = edited.set({ tls: to, updateRevision: 'r1+', configurations });
+      return ordinals.reduce(
+        (cluster, ordinal) => cluster.pod(ordinal, { tls: to, revision: 'r1+' }).gated(ordinal, 'QuorumLost'),
+        changing,
+      );
+    };
+
+    it(`returns to the listed peer URLs if most members restart at once while TLS is turned ${name}`, () => {
+      const back = { client: to.client, peer: from.peer };
+      for (const cut of [restarted(3, 0, 1, 2), restarted(3, 0, 2), restarted(5, 2, 3, 4)]) {
+        assert.deepEqual(cut.plan.tls.mode, back);
+        assert.deepEqual(cut.applied().plan.tls.mode, back);
+      }
+    });
+
+    it(`continues to turn TLS ${name} while a minority or the only member restarts`, () => {
+      for (const cluster of [restarted(1, 0), restarted(3, 2), restarted(5, 3, 4)]) {
+        assert.deepEqual(cluster.plan.tls.mode, to);
+      }
+    });
+  }
+
   it('holds back nothing else if its certificates are not available', () => {
     const obstacle = { reason: 'SecretMissing', message: 'No.' } as const;
     const { configuration } = planCluster(switching.withSpec({ size: 5 }).observed, { tls: obstacle });

@@ -14,6 +14,7 @@ const INTERMEDIATE: TlsMode = { client: 'both', peer: 'prepared' };
 const SETTLED: Omit<TlsView, 'security' | 'template'> = {
   isSettled: true,
   served: undefined,
+  areVotersCutOff: false,
   mayAuthBeOn: false,
   haveClientsHadTime: true,
 };

@@ -76,7 +76,7 @@ export function describeTlsSwitch(
     ? ' For three minutes, members accept both TLS and plaintext connections so that clients can switch.'
     : '';
   return blocked === undefined
-    ? `Changing ${change} in steps, one member at a time. The cluster keeps serving clients.${wait}`
+    ? `Changing ${change} in steps, one member at a time.${wait}`
     : `The change of ${change} is on hold. ${blocked.message}`;
 }
 
