@@ -3,9 +3,7 @@
 import type { SecuritySpec } from '../../../api/types/security-spec.ts';
 import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
-import { hasQuorum, isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
-import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
-import { quorumOf } from '../../../model/member.ts';
+import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, type TlsMode, tlsGoalOf } from '../../../resources/tls-mode.ts';
 import { CLIENT_RELOAD_MS } from '../../tls/plan-ca-rotation.ts';
@@ -18,8 +16,6 @@ export type TlsView = {
   readonly isSettled: boolean;
   /** The last mode in which all members served. */
   readonly served: TlsMode | undefined;
-  /** Whether there is no quorum, and most voters no longer listen with the scheme of their URLs in the member list. */
-  readonly areVotersCutOff: boolean;
   /** Whether every member has accepted both TLS and plaintext for long enough for clients to switch. */
   readonly haveClientsHadTime: boolean;
   /**
@@ -47,9 +43,6 @@ const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
  * every member has completed the previous step and clients have had time to switch. That way, every member accepts
  * connections from the first member that advances (F82). The return from an incomplete step never waits, because the
  * step may be the reason that members fail.
- *
- * A member needs a quorum to update its peer URL. If most members get a new scheme at once, they cannot reach each
- * other, so the peers return to the previous mode, and the step starts again.
  */
 export function planTls(view: TlsView): TlsPlan {
   const { security, template } = view;
@@ -61,9 +54,6 @@ export function planTls(view: TlsView): TlsPlan {
   const next = nextMode(view, template, goal);
   if (view.served !== undefined && isSameMode(next, view.served) && !isSameMode(next, template)) {
     return { mode: next, goal, isForClients: false };
-  }
-  if (view.served !== undefined && view.areVotersCutOff) {
-    return { mode: { ...template, peer: view.served.peer }, goal, isForClients: false };
   }
   return { mode: view.isSettled && !isForClients ? next : template, goal, isForClients };
 }
@@ -78,21 +68,9 @@ export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined
     isSettled: isSettled(observed),
     // Without a record, the Pods that an unfinished step has not reached yet show the previous mode.
     served: served ?? pods.find(({ tls }) => template !== null && !isSameMode(tls, template))?.tls,
-    areVotersCutOff: areVotersCutOff(observed),
     haveClientsHadTime: nowMs >= clientSwitchDeadlineMs(observed),
     mayAuthBeOn: mayAuthBeOn(observed),
   };
-}
-
-function areVotersCutOff(observed: ObservedCluster): boolean {
-  const voters = membershipOf(observed).members.filter(mayVote);
-  const moved = voters.filter(({ name, peerURL }) =>
-    observed.pods.some(
-      (pod) => pod.name === name && (pod.tls.peer === 'tls') !== peerURL.startsWith('https:'),
-    ),
-  );
-  // A single voter needs no connection.
-  return moved.length > 1 && moved.length >= quorumOf(voters.length) && !hasQuorum(observed);
 }
 
 /** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */

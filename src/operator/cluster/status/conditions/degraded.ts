@@ -77,15 +77,15 @@ function recordProblems(observed: ObservedCluster): readonly Part[] {
  * may report a problem: it detects failures sooner, and detects network partitions that no kubelet sees.
  */
 function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
-  const size = desiredSizeOf(observed);
-  // A scale-down can be on hold.
-  const kept = observed.pods.filter(
-    ({ ordinal, deleting }) => !deleting && ordinal < (observed.statefulSet?.replicas ?? 0),
-  );
+  // A scale-down can be on hold, and the Pods can show it before the StatefulSet does.
+  const isLeaving = (ordinal: number): boolean =>
+    ordinal >= desiredSizeOf(observed) &&
+    (ordinal >= (observed.statefulSet?.replicas ?? 0) ||
+      observed.pods.some((pod) => pod.ordinal === ordinal && pod.deleting && !pod.isNodeLost));
   const voters = membershipOf(observed).members.filter(
     (member) =>
       mayVote(member) &&
-      ((member.ordinal ?? 0) < size || kept.some(({ name }) => name === member.name)) &&
+      !isLeaving(member.ordinal ?? 0) &&
       !hasSourceMark(member.name) &&
       (member.role !== 'Unstarted' || !isMigrating(observed)),
   );

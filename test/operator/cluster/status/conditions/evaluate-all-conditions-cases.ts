@@ -9,6 +9,7 @@ import { type Case, QUORUM_LOSS_CASES } from './quorum-loss-cases.ts';
 const healthy = anObservedCluster(3);
 const TLS = { client: 'tls', peer: 'tls' } as const;
 const AUTH = { security: { tls: {}, auth: { enabled: true } } };
+const held = healthy.served().withSpec({ size: 1, resources: { requests: { cpu: '1' } } });
 const secure = healthy.set({ tls: TLS });
 
 /** A cluster with TLS whose last AuthReady condition has this reason. */
@@ -125,9 +126,11 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ['the cluster is hibernated', anObservedCluster(0), 'False Settled'],
   ],
   Degraded: [
+    ['a scale-down is on hold, and a voter is down', held.gated(2, 'OwnData'), 'True VotersUnhealthy'],
+    ['a scale-down is on hold, and a voter has no Pod', held.withoutPod(2), 'True VotersUnhealthy'],
     [
-      'a member is down while its scale-down is on hold',
-      healthy.gated(2, 'OwnData').withSpec({ size: 1, resources: { requests: { cpu: '1' } } }),
+      'a scale-down is on hold, and a node is lost',
+      held.pod(2, { deleting: true, isNodeLost: true }),
       'True VotersUnhealthy',
     ],
     ['all serve', healthy, 'False AllVotersServe'],
