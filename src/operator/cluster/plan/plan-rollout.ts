@@ -301,10 +301,15 @@ function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
   ) {
     return undefined;
   }
-  const available = findCondition(observed.cluster.status, 'Available');
-  const unavailableSince = available?.status === 'False' ? available.lastTransitionTime : undefined;
   // While members cannot elect a leader, their decisions keep changing, so prefer the time of the Available condition.
-  return Date.parse(unavailableSince ?? status.decision.since) + DOWN_MS;
+  return outageDeadlineMs(observed) ?? Date.parse(status.decision.since) + DOWN_MS;
+}
+
+/** Returns the time after which an unavailable cluster is no longer expected to recover on its own. */
+export function outageDeadlineMs({ cluster }: ObservedCluster): number | undefined {
+  const available = findCondition(cluster.status, 'Available');
+  const since = available?.status === 'False' ? available.lastTransitionTime : undefined;
+  return since === undefined ? undefined : Date.parse(since) + DOWN_MS;
 }
 
 /**

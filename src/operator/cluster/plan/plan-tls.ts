@@ -4,9 +4,13 @@ import type { SecuritySpec } from '../../../api/types/security-spec.ts';
 import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
 import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
+import { quorumOf } from '../../../model/member.ts';
+import { SCHEMES, type Scheme } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, type TlsMode, tlsGoalOf } from '../../../resources/tls-mode.ts';
 import { CLIENT_RELOAD_MS } from '../../tls/plan-ca-rotation.ts';
+import { outageDeadlineMs } from './plan-rollout.ts';
 
 export type TlsView = {
   readonly security: SecuritySpec | undefined;
@@ -16,6 +20,8 @@ export type TlsView = {
   readonly isSettled: boolean;
   /** The last mode in which all members served. */
   readonly served: TlsMode | undefined;
+  /** During a lasting outage, the scheme of the peer URLs that most voters have in the member list. */
+  readonly listedInOutage: Scheme | undefined;
   /** Whether every member has accepted both TLS and plaintext for long enough for clients to switch. */
   readonly haveClientsHadTime: boolean;
   /**
@@ -43,8 +49,19 @@ const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
  * every member has completed the previous step and clients have had time to switch. That way, every member accepts
  * connections from the first member that advances (F82). The return from an incomplete step never waits, because the
  * step may be the reason that members fail.
+ *
+ * A member needs a quorum to update its peer URL, so members that get a new scheme at once cannot reach each other.
+ * During an outage, the peers therefore get the scheme that they are listed with, and the step is repeated later.
  */
 export function planTls(view: TlsView): TlsPlan {
+  const plan = planStep(view);
+  if (view.listedInOutage === undefined || view.template === null || plan.mode.peer === 'plain') {
+    return plan;
+  }
+  return { ...plan, mode: { ...plan.mode, peer: view.listedInOutage === 'https' ? 'tls' : 'prepared' } };
+}
+
+function planStep(view: TlsView): TlsPlan {
   const { security, template } = view;
   const goal = tlsGoalOf(security);
   const isForClients = template?.client === 'both' && goal.client !== 'optional' && !view.haveClientsHadTime;
@@ -68,9 +85,22 @@ export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined
     isSettled: isSettled(observed),
     // Without a record, the Pods that an unfinished step has not reached yet show the previous mode.
     served: served ?? pods.find(({ tls }) => template !== null && !isSameMode(tls, template))?.tls,
+    listedInOutage:
+      nowMs >= (outageDeadlineMs(observed) ?? Number.POSITIVE_INFINITY)
+        ? listedSchemeOf(observed)
+        : undefined,
     haveClientsHadTime: nowMs >= clientSwitchDeadlineMs(observed),
     mayAuthBeOn: mayAuthBeOn(observed),
   };
+}
+
+/** Returns the scheme of most voters. A single voter needs no connection, so its scheme does not matter. */
+function listedSchemeOf(observed: ObservedCluster): Scheme | undefined {
+  const voters = membershipOf(observed).members.filter(mayVote);
+  const needed = Math.max(quorumOf(voters.length), 2);
+  return SCHEMES.find(
+    (scheme) => voters.filter(({ peerURL }) => peerURL.startsWith(`${scheme}:`)).length >= needed,
+  );
 }
 
 /** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */

@@ -23,6 +23,7 @@ import { type RotationStep, rotationText } from '../../tls/plan-ca-rotation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { CertificatesResult, ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
+import { outageDeadlineMs } from '../plan/plan-rollout.ts';
 import { clientSwitchDeadlineMs, needsNoCertificates } from '../plan/plan-tls.ts';
 import { migrationOwnerUidOf } from './reconcile-migration.ts';
 import { nameTaken } from './run-reconcile-steps.ts';
@@ -72,6 +73,10 @@ export async function reconcileClusterCertificates(
   await deps.identities.setAuthority(reconciled);
   deps.requeueAt(reconciled.againAtMs);
   deps.requeueAt(tls.isForClients ? clientSwitchDeadlineMs(observed) : undefined);
+  // A lasting outage can change the TLS mode.
+  const outageMs = outageDeadlineMs(observed) ?? 0;
+  deps.requeueAt(outageMs > observed.nowMs ? outageMs : undefined);
+
   const { expiries, problem } = reconciled;
   return { result: { problem, rotation: rotationOf(observed, reconciled), expiries }, available: reconciled };
 }

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterStateForRestore } from '../../../../src/cluster/cluster-state-for-restore.ts';
+import { ordinalsOf } from '../../../../src/model/member-names-and-urls.ts';
 import { checkPause, checkReplacements } from '../../../../src/model/restore/preflight-checks.ts';
 import { type Obstacles, planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
 import { withSpec } from '../../../../src/operator/cluster/plan/configuration.ts';
 import { volumeCheckSubjectOf } from '../../../../src/operator/cluster/plan/plan-volume-replacement.ts';
 import type { ObservedCluster } from '../../../../src/resources/read/observed-cluster.ts';
+import type { TlsMode } from '../../../../src/resources/tls-mode.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { version } from '../../../support/observed-objects-fixture.ts';
 
@@ -138,30 +140,31 @@ describe('a switch to TLS', () => {
     ['on', { tls: {} }, INTERMEDIATE, ON],
     ['off', {}, ON, INTERMEDIATE],
   ] as const) {
-    /** Returns a cluster whose members of these ordinals have restarted in the next mode, and find no leader. */
-    const restarted = (size: number, ...ordinals: number[]): AnObservedCluster => {
+    /** Returns a cluster whose members have all restarted in the next mode, and have just lost their quorum. */
+    const restarted = (size: number, served: TlsMode | undefined): AnObservedCluster => {
       const edited = anObservedCluster(size).withSpec({ security }).withTls(from);
       const { spec } = edited.plan.configuration;
-      const configurations = { applied: { spec, tls: to }, served: { spec, tls: from } };
-      const changing = edited.set({ tls: to, updateRevision: 'r1+', configurations });
-      return ordinals.reduce(
-        (cluster, ordinal) => cluster.pod(ordinal, { tls: to, revision: 'r1+' }).gated(ordinal, 'QuorumLost'),
-        changing,
-      );
+      const configurations = { applied: { spec, tls: to }, served: served && { spec, tls: served } };
+      return ordinalsOf(size)
+        .reduce(
+          (cluster, ordinal) =>
+            cluster.pod(ordinal, { tls: to, revision: 'r1+' }).gated(ordinal, 'QuorumLost'),
+          edited.set({ tls: to, updateRevision: 'r1+', configurations }),
+        )
+        .written();
     };
 
-    it(`returns to the listed peer URLs if most members restart at once while TLS is turned ${name}`, () => {
-      const back = { client: to.client, peer: from.peer };
-      for (const cut of [restarted(3, 0, 1, 2), restarted(3, 0, 2), restarted(5, 2, 3, 4)]) {
-        assert.deepEqual(cut.plan.tls.mode, back);
-        assert.deepEqual(cut.applied().plan.tls.mode, back);
+    it(`returns to the listed peer URLs if all members restart at once while TLS is turned ${name}`, () => {
+      for (const served of [from, to, undefined]) {
+        const cut = restarted(3, served).later(60_000);
+        assert.equal(cut.plan.tls.mode.peer, from.peer);
+        assert.equal(cut.applied().plan.tls.mode.peer, from.peer);
       }
     });
 
-    it(`continues to turn TLS ${name} while a minority or the only member restarts`, () => {
-      for (const cluster of [restarted(1, 0), restarted(3, 2), restarted(5, 3, 4)]) {
-        assert.deepEqual(cluster.plan.tls.mode, to);
-      }
+    it(`continues to turn TLS ${name} during a short outage, and with a single member`, () => {
+      assert.deepEqual(restarted(3, from).later(59_000).plan.tls.mode, to);
+      assert.deepEqual(restarted(1, from).later(60_000).plan.tls.mode, to);
     });
   }
 

@@ -14,7 +14,7 @@ const INTERMEDIATE: TlsMode = { client: 'both', peer: 'prepared' };
 const SETTLED: Omit<TlsView, 'security' | 'template'> = {
   isSettled: true,
   served: undefined,
-  areVotersCutOff: false,
+  listedInOutage: undefined,
   mayAuthBeOn: false,
   haveClientsHadTime: true,
 };
