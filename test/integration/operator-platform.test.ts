@@ -187,26 +187,26 @@ it('a reverted edit is reported with its author, even if no operator saw it happ
 it('a Service loses its IP family policy with the spec, but keeps the policy of another tool', async (t) => {
   const { cluster, driver, send } = await openCluster(t);
   const dualStack = { spec: { ipFamilyPolicy: 'PreferDualStack' } };
-  const untilClientService = (path: string, value: string) =>
+  const untilService = (name: string, path: string, value: string) =>
     driver.until(
       '/api/v1',
       'services',
-      'demo-client',
-      (service) => valueAt(service, 'metadata.name') === 'demo-client' && valueAt(service, path) === value,
+      name,
+      (service) => valueAt(service, 'metadata.name') === name && valueAt(service, path) === value,
     );
   await cluster.untilSettled();
 
   await send('PATCH', '/api/v1', 'services/demo-client?fieldManager=mesh', dualStack);
   await cluster.edit({ spec: { clientService: { annotations: { applied: 'again' } } } });
-  await untilClientService('metadata.annotations.applied', 'again');
+  await untilService('demo-client', 'metadata.annotations.applied', 'again');
   assert.equal((await send('GET', '/api/v1', 'services/demo-client')).spec.ipFamilyPolicy, 'PreferDualStack');
 
-  await cluster.edit({ spec: { ipFamilyPolicy: 'SingleStack' } });
-  await untilClientService('spec.ipFamilyPolicy', 'SingleStack');
-  await cluster.edit(dualStack);
-  await untilClientService('spec.ipFamilyPolicy', 'PreferDualStack');
-  await cluster.edit({ spec: { ipFamilyPolicy: null } });
-  await untilClientService('spec.ipFamilyPolicy', 'SingleStack');
+  for (const ipFamilyPolicy of ['SingleStack', 'PreferDualStack', null]) {
+    await cluster.edit({ spec: { ipFamilyPolicy } });
+    for (const name of ['demo-client', 'demo-peer']) {
+      await untilService(name, 'spec.ipFamilyPolicy', ipFamilyPolicy ?? 'SingleStack');
+    }
+  }
 });
 
 it('the members have egress rules only while another policy restricts their egress', async (t) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { clientService, peerService } from '../../src/resources/services.ts';
+import { clientService, peerService, withFamilyPolicy } from '../../src/resources/services.ts';
 import { apply } from '../resources/apply-object.ts';
 import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
@@ -40,6 +40,16 @@ describe('the Services of a cluster', () => {
     ] as const) {
       for (const service of await servicesOf('growing', spec)) {
         assert.deepEqual(valueAt(service, 'spec.ipFamilies'), families, JSON.stringify(spec));
+      }
+    }
+  });
+
+  it('return to one IP family when the spec no longer names any', async () => {
+    const resolved = aResolvedSpec({}, {}, { name: 'shrinking', namespace: 'default' });
+    for (const spec of [{ ipFamilyPolicy: 'PreferDualStack' }, { ipFamilies: ['IPv4', 'IPv6'] }] as const) {
+      await servicesOf('shrinking', spec);
+      for (const service of [clientService(resolved), peerService(resolved)]) {
+        assert.deepEqual(valueAt(await apply(api, withFamilyPolicy(service)), 'spec.ipFamilies'), ['IPv4']);
       }
     }
   });
