@@ -1,6 +1,7 @@
 import { quorumOf } from '../../model/member.ts';
 import { ordinalsOf, podNameOf } from '../../model/member-names-and-urls.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import { findCondition } from '../status-conditions.ts';
 import { mayVote, membershipOf } from './last-known-member-list.ts';
 import { freshStatus, isHealthyVoter, whyUnhealthy } from './member-health.ts';
 
@@ -94,4 +95,14 @@ export function isSettled(observed: ObservedCluster): boolean {
 export function hasQuorum(observed: ObservedCluster): boolean {
   const voters = membershipOf(observed).members.filter(mayVote).length;
   return observed.pods.filter((pod) => isHealthyVoter(observed, pod)).length >= quorumOf(voters);
+}
+
+/** Members that are starting, or that briefly lose contact, serve again within this time. */
+export const DOWN_MS = 60_000;
+
+/** Returns the time after which an unavailable cluster is no longer expected to recover on its own. */
+export function outageDeadlineMs({ cluster }: ObservedCluster): number | undefined {
+  const available = findCondition(cluster.status, 'Available');
+  const since = available?.status === 'False' ? available.lastTransitionTime : undefined;
+  return since === undefined ? undefined : Date.parse(since) + DOWN_MS;
 }

@@ -2,10 +2,12 @@ import { isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
 import {
+  DOWN_MS,
   formatHealthGaps,
   type HealthGap,
   hasStalePeerUrl,
   healthGapsOf,
+  outageDeadlineMs,
   serviceOf,
 } from '../../../cluster/members/find-unhealthy-members.ts';
 import {
@@ -24,7 +26,6 @@ import {
   noReportSinceMs,
   reportsServing,
 } from '../../../cluster/members/member-health.ts';
-import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import { FAULT_TOLERANT_VOTERS_MIN } from '../../../model/member.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
@@ -201,8 +202,6 @@ function pendingText({ length }: readonly ObservedPod[]): string {
 // for the Pods that only the correction can fix. A broken template must not take down more than the first member that
 // receives it.
 
-/** Members that are starting, or that briefly lose contact, serve again within this time. */
-const DOWN_MS = 60_000;
 /** Scheduling, attaching volumes and pulling images take less time than this. */
 const START_MS_MAX = 600_000;
 /** Only the agent's next report can show that it has made no progress, so checking more often is useless. */
@@ -303,13 +302,6 @@ function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
   }
   // While members cannot elect a leader, their decisions keep changing, so prefer the time of the Available condition.
   return outageDeadlineMs(observed) ?? Date.parse(status.decision.since) + DOWN_MS;
-}
-
-/** Returns the time after which an unavailable cluster is no longer expected to recover on its own. */
-export function outageDeadlineMs({ cluster }: ObservedCluster): number | undefined {
-  const available = findCondition(cluster.status, 'Available');
-  const since = available?.status === 'False' ? available.lastTransitionTime : undefined;
-  return since === undefined ? undefined : Date.parse(since) + DOWN_MS;
 }
 
 /**

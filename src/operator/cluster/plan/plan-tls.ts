@@ -3,14 +3,13 @@
 import type { SecuritySpec } from '../../../api/types/security-spec.ts';
 import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
-import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import { isSettled, outageDeadlineMs } from '../../../cluster/members/find-unhealthy-members.ts';
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { quorumOf } from '../../../model/member.ts';
 import { SCHEMES, type Scheme } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, type TlsMode, tlsGoalOf } from '../../../resources/tls-mode.ts';
 import { CLIENT_RELOAD_MS } from '../../tls/plan-ca-rotation.ts';
-import { outageDeadlineMs } from './plan-rollout.ts';
 
 export type TlsView = {
   readonly security: SecuritySpec | undefined;

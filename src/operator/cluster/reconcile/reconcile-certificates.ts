@@ -4,6 +4,7 @@ import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { certificateUsersOf } from '../../../cluster/desired-leaves.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { outageDeadlineMs } from '../../../cluster/members/find-unhealthy-members.ts';
 import { freshStatus, lastStatus } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
@@ -23,7 +24,6 @@ import { type RotationStep, rotationText } from '../../tls/plan-ca-rotation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { CertificatesResult, ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
-import { outageDeadlineMs } from '../plan/plan-rollout.ts';
 import { clientSwitchDeadlineMs, needsNoCertificates } from '../plan/plan-tls.ts';
 import { migrationOwnerUidOf } from './reconcile-migration.ts';
 import { nameTaken } from './run-reconcile-steps.ts';
