@@ -60,14 +60,15 @@ export function decideFailedStarts(view: MemberView, wal: OwnWal): Decision | un
 
 /** Returns etcd's error if it is established that etcd cannot start on the data. */
 export function damageOf(view: MemberView): string | undefined {
-  const { etcd, history, intent } = view;
+  const { etcd, history } = view;
   if (etcd.kind !== 'at-gate') {
     return isAlive(etcd) ? undefined : (history.damage ?? undefined);
   }
   if (etcd.failedStarts === 0) {
     return undefined;
   }
-  if (!intent.known) {
+  // The kubelet can drop the last termination from the Pod's status when it starts the next container.
+  if (lastExitOf(view) === undefined) {
     return history.damage ?? undefined;
   }
 

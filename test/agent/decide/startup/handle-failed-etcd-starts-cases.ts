@@ -133,6 +133,15 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
     view: afterTest(2, DAMAGED, { voters: { kind: 'silent', why: 'no response' } }),
     expected: 'wait DataDamaged',
   },
+  {
+    behaviour: 'still reports the damage after the kubelet has dropped the last termination from the Pod',
+    view: afterTest(2, DAMAGED, {
+      voters: { kind: 'silent', why: 'no response' },
+      intent: anIntent({ ownPod: { uid: 'pod-1', deleting: false } }),
+      history: aHistory('gated', 0, { damage: 'exit status 1: walpb: crc mismatch' }),
+    }),
+    expected: 'wait DataDamaged',
+  },
   ...OUTSIDE_CAUSES.slice(0, -1).map(([cause, end]) => ({
     behaviour: `starts again if the start after a passed test fails due to ${cause}`,
     view: afterTest(2, end),
