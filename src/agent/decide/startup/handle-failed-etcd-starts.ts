@@ -67,7 +67,7 @@ export function damageOf(view: MemberView): string | undefined {
   if (etcd.failedStarts === 0) {
     return undefined;
   }
-  // The kubelet can drop the last termination from the Pod's status when it starts the next container.
+  // The API server is unreachable, or the kubelet has dropped the last termination from the Pod's status.
   if (lastExitOf(view) === undefined) {
     return history.damage ?? undefined;
   }
@@ -150,6 +150,10 @@ function decideDamaged(view: MemberView, wal: OwnWal, damage: string): Decision 
     const message = `${fact} The other members have no quorum, so the data is kept.`;
     const isRetryDue = etcd.kind === 'at-gate' && nowMs - etcd.sinceMs >= TIMEOUTS_MS.damagedStart;
     return isRetryDue ? undefined : wait('gated', 'DataDamaged', message);
+  }
+  // A user may have repaired the data, so a quarantine needs the cause of the last failure.
+  if (lastExitOf(view) === undefined) {
+    return undefined;
   }
 
   const message = `${fact} The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`;

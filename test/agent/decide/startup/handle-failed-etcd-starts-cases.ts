@@ -48,6 +48,12 @@ function afterTest(starts: number, end: ContainerTermination, fields: Partial<Me
   return aRestart({ etcd: afterFailedStarts(1 + starts), intent: endedWith(end), history, ...fields });
 }
 
+const DAMAGED_WITHOUT_TERMINATION: Partial<MemberView> = {
+  etcd: afterFailedStarts(4),
+  intent: anIntent({ ownPod: { uid: 'pod-1', deleting: false } }),
+  history: aHistory('gated', 0, { damage: 'exit status 1: walpb: crc mismatch' }),
+};
+
 /** Each of these causes can spare an empty directory, and so pass the test start. */
 const OUTSIDE_CAUSES = [
   ['memory', { exitCode: 137, reason: 'OOMKilled', words: '' }, 'wait OutOfMemory'],
@@ -135,12 +141,13 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'still reports the damage after the kubelet has dropped the last termination from the Pod',
-    view: afterTest(2, DAMAGED, {
-      voters: { kind: 'silent', why: 'no response' },
-      intent: anIntent({ ownPod: { uid: 'pod-1', deleting: false } }),
-      history: aHistory('gated', 0, { damage: 'exit status 1: walpb: crc mismatch' }),
-    }),
+    view: aRestart({ ...DAMAGED_WITHOUT_TERMINATION, voters: { kind: 'silent', why: 'no response' } }),
     expected: 'wait DataDamaged',
+  },
+  {
+    behaviour: 'does not quarantine data after a start that failed for an unknown reason: it may be repaired',
+    view: aRestart(DAMAGED_WITHOUT_TERMINATION),
+    expected: 'resume OwnData',
   },
   ...OUTSIDE_CAUSES.slice(0, -1).map(([cause, end]) => ({
     behaviour: `starts again if the start after a passed test fails due to ${cause}`,
