@@ -109,7 +109,8 @@ e2eTest('the volumes of removed members rejoin the adopted cluster', { minutes: 
       `until kubectl exec ${NAME}-0 -- etcdctl member remove ${id}; do sleep 1; done`,
     );
   }
-  await source.etcdctl('put', 'greeting', 'later');
+  // A write that is forwarded to a removed leader gets no response.
+  await runCommands(testbed, `until kubectl exec ${NAME}-0 -- etcdctl put greeting later; do sleep 1; done`);
   await deleteOldCluster(testbed, PLAIN_SET.headless);
   const cluster = await adopt(testbed, 'true');
   await assertServesLaterWrite(testbed, cluster);
