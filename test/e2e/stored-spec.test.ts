@@ -1,6 +1,6 @@
 /** Restores from the stored spec with manifests only, on a volume, and with a schedule that has no continuous backup. */
 import assert from 'node:assert/strict';
-import { applyBackup, keysOf, put, restore, untilComplete } from './support/backup-steps.ts';
+import { applyBackup, keysOf, put, restore, runSchedule, untilComplete } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { openTerminal } from './support/terminal.ts';
 import { applyCluster, clusterOf } from './support/test-cluster.ts';
@@ -72,3 +72,28 @@ e2eTest(
     assert.equal(original.status().takeover, undefined);
   },
 );
+
+e2eTest('a scheduled rehearsal runs again, and keeps only its last run', { minutes: 8 }, async (testbed) => {
+  const { space } = testbed;
+  const { kubectl } = space;
+  const cluster = await applyCluster(testbed, { spec: { size: 1 } });
+  await cluster.untilSettled({ size: 1 });
+  await applyBackup(cluster, 'nightly', { schedule: '@yearly' });
+  await runSchedule(cluster, 'nightly-1');
+  const reportedRun = async (): Promise<string> => {
+    const status = '-o=jsonpath={.status.phase} {.status.conditions[0].message}';
+    const text = await kubectl.must(['get', 'etcdrestore', 'rehearsal', status]);
+    return /^Completed Run (\S+):/.exec(text)?.[1] ?? assert.fail(text);
+  };
+
+  const spec = { clusterName: 'copy', backupName: 'nightly', dryRun: true, schedule: '* * * * *' };
+  await restore(space, 'rehearsal', spec);
+  const first = await reportedRun();
+  await kubectl.must(['wait', 'etcdrestore', first, '--for=delete', '--timeout=240s'], {
+    timeoutMs: 250_000,
+  });
+
+  const last = await reportedRun();
+  assert.notEqual(last, first);
+  await untilComplete(space, 'etcdrestore', last);
+});
