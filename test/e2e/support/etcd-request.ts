@@ -55,8 +55,9 @@ function clientRequester(cluster: ClusterRef): EtcdRequester {
   return async (pod, path, json) => {
     const found = space.view.pod(asker);
     if (found?.ready === false) {
-      // The Pod was terminated together with its node.
-      await space.kubectl.must(['delete', 'pod,configmap', asker, '--grace-period=1']);
+      // The Pod was terminated with its node, or its readiness has flapped. A Pod that outlives its ConfigMap causes a warning.
+      await space.kubectl.must(['delete', 'pod', asker, '--grace-period=1']);
+      await space.kubectl.must(['delete', 'configmap', asker]);
     }
     if (found?.ready !== true) {
       await startProgram(cluster, {
