@@ -56,6 +56,8 @@ const secureAgents = new Map<string, SecureAgent>();
 let writing: Writing | undefined;
 
 createServer((incoming, response) => {
+  // Node.js closes an idle connection. The API server proxy could reuse it at that moment, and does not retry a POST.
+  response.shouldKeepAlive = false;
   json(incoming)
     .catch(() => ({}))
     .then((request) => handle(incoming.url ?? '/', request as ProbeRequest, response))
