@@ -114,6 +114,8 @@ export type DecisionHistory = {
   readonly isFirstStart: boolean;
   /** Whether this agent removed a lost member of its Pod, and the member that replaces it does not vote yet. */
   readonly replacesMember: boolean;
+  /** Whether the last record that was read while etcd waited at the gate had the fence of a recovery. */
+  readonly isFenced: boolean;
   /**
    * After a start without hash checks, the voters at that time, once they are known. They are not compared when this
    * member becomes leader, which usually happens next. Null after any other start.

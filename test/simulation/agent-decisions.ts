@@ -7,6 +7,7 @@ import { writeTrace } from './base-world.ts';
 import { VIEW_AGE_MS_MAX } from './check-agent.ts';
 import { reachableLeaderOf } from './etcd-election.ts';
 import { indexAt } from './etcd-state.ts';
+import { isFenced } from './fence-and-release.ts';
 import type { World } from './world.ts';
 
 /** Wraps the rules of the world so that every decision of the agent is recorded and checked. */
@@ -20,6 +21,10 @@ export function recordingRules(world: World, agent: Agent): Rules {
       agent.view = view;
       agent.decisionBefore = agent.decision;
       agent.decision = decision;
+      if (view.etcd.kind === 'at-gate' && view.record.known) {
+        const seen = view.record.value === 'absent' ? undefined : view.record.value;
+        agent.sawFence = isFenced({ record: seen?.record ?? null, hold: seen?.hold });
+      }
       agent.observations += 1;
       agent.grounds = groundsOf(world, agent, view.askedAtMs, decision.reason);
       world.checkFact({ kind: 'decided', agent, view, decision });

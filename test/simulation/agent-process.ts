@@ -113,6 +113,7 @@ function createAgent(pod: Pod): Agent {
     view: undefined,
     decision: undefined,
     decisionBefore: undefined,
+    sawFence: false,
     grounds: NO_GROUNDS,
     groundsOfHook: NO_GROUNDS,
     observations: 0,

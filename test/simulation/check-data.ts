@@ -3,7 +3,6 @@ import { tokenOf } from '../../src/model/cluster-formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clusterIdOf, memberIdOf, memberOf } from './etcd-log.ts';
 import { isVoter, truthOf } from './etcd-state.ts';
-import { isFenced } from './fence-and-release.ts';
 import { hadQuorum, wasAlive } from './ground-truth.ts';
 import { reportViolation } from './invariant.ts';
 import { wasEver } from './kube-api.ts';
@@ -14,8 +13,7 @@ import { type FactOf, peerUrl, type World } from './world.ts';
 export function checkStart(world: World, fact: FactOf<'started'>): void {
   const { pod, how, view, evidence } = fact;
   const { data } = pod.volume;
-  const seen = view.record.known && view.record.value !== 'absent' ? view.record.value : undefined;
-  if (data !== null && isFenced({ record: seen?.record ?? null, hold: seen?.hold })) {
+  if (data !== null && pod.agent?.sawFence) {
     reportViolation('quorumLostNoChange', `m${pod.ordinal} starts data that a recovery is about to compare`);
   }
   if (how === 'seed' && data === null) {

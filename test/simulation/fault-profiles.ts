@@ -150,6 +150,16 @@ export const FENCED: FaultProfile = {
   script: [{ atMs: 9_000, kind: 'hold', forMs: 9_000 }],
 };
 
+/** The API server fails while the members are fenced. */
+export const FENCED_WITHOUT_API: FaultProfile = {
+  ...FENCED,
+  healAtMs: 50_000,
+  script: [
+    { atMs: 9_000, kind: 'hold', forMs: 35_000 },
+    { atMs: 25_000, kind: 'api-outage', forMs: 15_000 },
+  ],
+};
+
 /** Ordinal 2 lags, and ordinal 0 is down, when the volume of ordinal 1 is rolled back: only 0 has the last writes. */
 export const ROLLED_BACK: FaultProfile = {
   kinds: [],

@@ -6,7 +6,13 @@ import { versionedRecordOf } from '../../src/agent/decide/startup/volume-data-ow
 import type { Decision } from '../../src/model/agent-decision.ts';
 import type { MemberView } from '../../src/model/agent-observed-state.ts';
 import { known } from '../../src/model/known-or-unknown-value.ts';
-import { FENCED, RESTORE_ROLLBACK, RESTORE_ROLLBACK_WHILE_PAUSED, ROLLED_BACK } from './fault-profiles.ts';
+import {
+  FENCED,
+  FENCED_WITHOUT_API,
+  RESTORE_ROLLBACK,
+  RESTORE_ROLLBACK_WHILE_PAUSED,
+  ROLLED_BACK,
+} from './fault-profiles.ts';
 import { decisionBug, type HistoricBug } from './historic-bug.ts';
 
 export const RESTORE_BUGS: readonly HistoricBug[] = [
@@ -33,6 +39,12 @@ export const RESTORE_BUGS: readonly HistoricBug[] = [
     ['quorumLostNoChange'],
     FENCED,
     ignoresFence,
+  ),
+  decisionBug(
+    'forgets the fence while the API server is down',
+    ['quorumLostNoChange'],
+    FENCED_WITHOUT_API,
+    (view) => decide({ ...view, history: { ...view.history, isFenced: false } }),
   ),
   decisionBug('starts a volume that was rolled back (F15)', ['writesSurvive'], ROLLED_BACK, (view) =>
     decide({ ...view, applied: undefined }),

@@ -8,6 +8,7 @@ import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
 import { failedDefragAfter, isSpaceExhausted } from './disk-space/nospace-alarm.ts';
+import { staysFenced } from './restore/keep-etcd-stopped-for-recovery.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
 import { damageOf, testStartAfter } from './startup/handle-failed-etcd-starts.ts';
 import { isFirstStartAfter } from './startup/wait-while-etcd-starts.ts';
@@ -21,6 +22,7 @@ export function emptyHistory(nowMs: number): DecisionHistory {
     hashCheck: { membershipKey: '', verdict: 'unknown', checkedAtMs: nowMs },
     isFirstStart: false,
     replacesMember: false,
+    isFenced: false,
     unhashedStart: null,
     startDefrag: null,
     requestingSinceMs: null,
@@ -44,6 +46,7 @@ export function updateHistory(view: MemberView, decision: Decision): DecisionHis
     isFirstStart: isFirstStartAfter(view, decision),
     replacesMember:
       decision.reason === 'LostIdentity' || (history.replacesMember && decision.stage !== 'serving'),
+    isFenced: view.etcd.kind === 'at-gate' ? staysFenced(view) : history.isFenced,
     unhashedStart: unhashedStart(view, decision),
     startDefrag: startDefragAfter(view, decision),
     requestingSinceMs:

@@ -12,13 +12,21 @@ import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
 export function waitForRecovery(view: MemberView): Decision | undefined {
-  return isFencedForRecovery(view)
+  const doubt = view.record.known
+    ? ''
+    : ` The agent cannot read from the Kubernetes API whether the recovery has ended (${view.record.why}).`;
+  return staysFenced(view)
     ? wait(
         'gated',
         'HeldForRecovery',
-        'The cluster is being recovered from a surviving member. etcd stays stopped during the recovery, and the data is not changed.',
+        `The cluster is being recovered from a surviving member. etcd stays stopped during the recovery, and the data is not changed.${doubt}`,
       )
     : undefined;
+}
+
+/** A failed read does not remove the fence, because a Job may be copying the data. */
+export function staysFenced(view: MemberView): boolean {
+  return view.record.known ? isFencedForRecovery(view) : view.history.isFenced;
 }
 
 /**
