@@ -114,7 +114,7 @@ export type DecisionHistory = {
   readonly isFirstStart: boolean;
   /** Whether this agent removed a lost member of its Pod, and the member that replaces it does not vote yet. */
   readonly replacesMember: boolean;
-  /** Whether the last record that was read while etcd waited at the gate had the fence of a recovery. */
+  /** Whether a recovery has fenced the data on the volume, and the agent has not read that the fence was removed. */
   readonly isFenced: boolean;
   /**
    * After a start without hash checks, the voters at that time, once they are known. They are not compared when this

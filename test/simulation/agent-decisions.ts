@@ -1,5 +1,6 @@
 /** Records an agent's decisions, and the observations on which its actions are based. */
 import type { Rules } from '../../src/agent/decide/decision-functions.ts';
+import { walOf } from '../../src/agent/decide/startup/volume-data-ownership.ts';
 import type { Intent } from '../../src/model/agent-observed-state.ts';
 import type { Known } from '../../src/model/known-or-unknown-value.ts';
 import type { Agent, Grounds } from './agent-state.ts';
@@ -23,7 +24,8 @@ export function recordingRules(world: World, agent: Agent): Rules {
       agent.decision = decision;
       if (view.etcd.kind === 'at-gate' && view.record.known) {
         const seen = view.record.value === 'absent' ? undefined : view.record.value;
-        agent.sawFence = isFenced({ record: seen?.record ?? null, hold: seen?.hold });
+        agent.sawFence =
+          walOf(view)?.kind === 'present' && isFenced({ record: seen?.record ?? null, hold: seen?.hold });
       }
       agent.observations += 1;
       agent.grounds = groundsOf(world, agent, view.askedAtMs, decision.reason);

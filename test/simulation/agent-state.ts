@@ -22,7 +22,7 @@ export type Agent = {
   view: MemberView | undefined;
   decision: Decision | undefined;
   decisionBefore: Decision | undefined;
-  /** Whether the last record that the agent read while etcd waited at the gate had a fence. */
+  /** Whether the last record that the agent read while etcd waited at the gate with data had a fence. */
   sawFence: boolean;
   grounds: Grounds;
   /** The grounds of the preStop hook's latest verdict. */

@@ -8,7 +8,7 @@ import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
 import { failedDefragAfter, isSpaceExhausted } from './disk-space/nospace-alarm.ts';
-import { staysFenced } from './restore/keep-etcd-stopped-for-recovery.ts';
+import { isFencedAfter } from './restore/keep-etcd-stopped-for-recovery.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
 import { damageOf, testStartAfter } from './startup/handle-failed-etcd-starts.ts';
 import { isFirstStartAfter } from './startup/wait-while-etcd-starts.ts';
@@ -46,7 +46,7 @@ export function updateHistory(view: MemberView, decision: Decision): DecisionHis
     isFirstStart: isFirstStartAfter(view, decision),
     replacesMember:
       decision.reason === 'LostIdentity' || (history.replacesMember && decision.stage !== 'serving'),
-    isFenced: view.etcd.kind === 'at-gate' ? staysFenced(view) : history.isFenced,
+    isFenced: isFencedAfter(view, decision),
     unhashedStart: unhashedStart(view, decision),
     startDefrag: startDefragAfter(view, decision),
     requestingSinceMs:

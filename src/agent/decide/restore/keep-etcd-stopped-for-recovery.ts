@@ -7,15 +7,17 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { wait } from '../build-decisions.ts';
 import { migrationOf } from '../migration/join-source.ts';
-import { awaitsAdoption, versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { awaitsAdoption, versionedRecordOf, walOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
 export function waitForRecovery(view: MemberView): Decision | undefined {
-  const doubt = view.record.known
+  const { record, history } = view;
+  const isFenced = record.known ? isFencedForRecovery(view) : history.isFenced;
+  const doubt = record.known
     ? ''
-    : ` The agent cannot read from the Kubernetes API whether the recovery has ended (${view.record.why}).`;
-  return staysFenced(view)
+    : ` The agent cannot read from the Kubernetes API whether the recovery has ended (${record.why}).`;
+  return isFenced
     ? wait(
         'gated',
         'HeldForRecovery',
@@ -24,9 +26,14 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
     : undefined;
 }
 
-/** A failed read does not remove the fence, because a Job may be copying the data. */
-export function staysFenced(view: MemberView): boolean {
-  return view.record.known ? isFencedForRecovery(view) : view.history.isFenced;
+/**
+ * Returns whether the data stays fenced if the next read of the record fails. A Job may be copying it. After the cutover,
+ * it stays fenced until it is in quarantine.
+ */
+export function isFencedAfter(view: MemberView, { kind, reason }: Decision): boolean {
+  const isReleased = view.etcd.kind === 'at-gate' && view.record.known && kind !== 'set-data-aside';
+  const isGone = walOf(view)?.kind === 'none';
+  return reason === 'HeldForRecovery' || (view.history.isFenced && !isReleased && !isGone);
 }
 
 /**

@@ -42,7 +42,7 @@ export function decideWithData(view: MemberView, wal: Extract<Wal, { kind: 'pres
               `member ${wal.memberId} of cluster ${wal.clusterId}`,
             ));
     case 'unknown':
-      return waitForFormation(view, wal);
+      return waitForRecovery(view) ?? waitForFormation(view, wal);
   }
 }
 

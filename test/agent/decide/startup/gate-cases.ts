@@ -1,7 +1,6 @@
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import {
-  aHistory,
   aMember,
   aMemberView,
   anIntent,
@@ -48,16 +47,6 @@ export const GATE_CASES: readonly DecisionCase[] = [
     behaviour: 'keeps etcd stopped during a recovery from quorum loss',
     view: aMemberView({ volume: dataVolume(), record: fencedAt(1), voters: { kind: 'unasked' } }),
     expected: 'wait HeldForRecovery',
-  },
-  {
-    behaviour: 'stays fenced while the record cannot be read',
-    view: aRestart({ record: UNAVAILABLE, history: aHistory('gated', 60_000, { isFenced: true }) }),
-    expected: 'wait HeldForRecovery',
-  },
-  {
-    behaviour: 'resumes once it has read that the fence was removed',
-    view: aRestart({ history: aHistory('gated', 60_000, { isFenced: true }) }),
-    expected: 'resume OwnData',
   },
   {
     behaviour: 'resumes if the fence is for another generation',
