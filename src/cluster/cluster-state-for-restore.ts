@@ -1,5 +1,6 @@
 /** Derives the state machine's view of a cluster from its objects and its agents' reports. */
 
+import { formatEtcdVersion } from '../model/etcd-version.ts';
 import { quorumOf } from '../model/member.ts';
 import { isAborting, isCommitted, type MigrationRecord } from '../model/migration/migration-record.ts';
 import type { ClusterFacts, MemberFacts } from '../model/restore/state-machine-types.ts';
@@ -32,6 +33,7 @@ export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts 
       isFrozenForRestore(observed) ? Number.POSITIVE_INFINITY : desiredSizeOf(observed),
       statefulSet?.replicas ?? 0,
     ),
+    ...(statefulSet?.templateVersion && { version: formatEtcdVersion(statefulSet.templateVersion) }),
     isEphemeral: isEphemeral(observed),
     ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
     ...(observed.takeover && { isSuperseded: true }),

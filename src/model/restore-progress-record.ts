@@ -94,6 +94,8 @@ const transactionSchema = v.object({
       hadQuorum: v.boolean(),
       /** The Pods that existed then, and so may run the old data. */
       podUids: v.array(v.string()),
+      /** The etcd version that built the data. Absent in earlier releases, and if the cluster had no StatefulSet. */
+      version: v.exactOptional(v.string()),
     }),
   ),
   /** Every copy that was offered. A Job that is restarted prepares a new copy with a new cluster ID. */

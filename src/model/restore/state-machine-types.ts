@@ -68,6 +68,8 @@ export type ClusterFacts = {
   readonly name: string;
   /** The number of Pods that the cluster is meant to have now. */
   readonly size: number;
+  /** The etcd version of the Pod template, with which the Job builds the data. */
+  readonly version?: string;
   /** Whether deleting a Pod deletes its data. */
   readonly isEphemeral: boolean;
   /** Set while the source of a live migration still serves the data, or has taken it back. */

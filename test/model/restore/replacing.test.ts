@@ -30,6 +30,11 @@ describe('a Replace', () => {
     assert.equal(membersToStop(run.facts).length, 3);
   });
 
+  it('records the etcd version that built the data', () => {
+    const { restores } = seeding({ version: '3.5.35' }).facts.stored;
+    assert.equal(restores?.active?.cutover?.version, '3.5.35');
+  });
+
   it('completes only when all members serve the cluster ID that it produced', () => {
     const run = seeding();
     run.commit();

@@ -19,6 +19,7 @@ import {
 } from '../../../model/etcd-version.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { CONVERTS_MINOR, UNREADABLE_SINCE_MINOR } from '../../../model/wal-v2-entry-scan-result.ts';
+import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */
@@ -213,16 +214,18 @@ function versionOf(pod: ObservedPod): EtcdVersion | undefined {
  * Returns the version that wrote the data, from which the next upgrade starts, or undefined if there is no data yet.
  */
 function dataVersion(observed: ObservedCluster, running: EtcdVersion | undefined): EtcdVersion | undefined {
+  // A restore forms the cluster again, but from data that exists already.
+  const restored = parseEtcdVersion(restoreInEffect(observed)?.cutover?.version ?? '');
   switch (formationOf(observed)) {
     case 'Unformed':
     case 'Blocked':
     case 'unknown':
-      return undefined;
+      return restored;
     case 'Forming':
-      return running;
+      return restored ?? running;
     case 'Formed': {
       const template = observed.statefulSet?.templateVersion;
-      const createdFor = [template, ...observed.pods.map(({ version }) => version)];
+      const createdFor = [template ?? restored, ...observed.pods.map(({ version }) => version)];
       return running ?? oldest(createdFor.filter((version) => version !== undefined));
     }
   }

@@ -62,6 +62,26 @@ describe('a restore', () => {
     assert.equal(plan.configuration.spec.onSuperseded, 'Stop');
   });
 
+  it('keeps the version of its data, and the size, if the StatefulSet is created again', () => {
+    const served = anObservedCluster().served();
+    const cutover = { generation: 2, version: clusterStateForRestore(served.observed).version };
+    const stages = { Unformed: 'Seeding', Forming: 'Seeding', Formed: 'Joining' };
+    for (const [phase, state] of Object.entries(stages)) {
+      for (const requested of ['3.5.35', '3.7.3']) {
+        const active = { name: 'r', kind: 'Replace', state, from: {}, cutover };
+        const { cluster, ...observed } = served.withSpec({ size: 1, version: requested }).observed;
+        const { spec } = planCluster({
+          ...observed,
+          cluster: { ...cluster, status: {} },
+          record: { kind: 'present', record: { phase, generation: 2 }, restores: { active, history: [] } },
+          statefulSet: undefined,
+          pods: [],
+        } as never).configuration;
+        assert.deepEqual([spec.version, spec.size], ['3.6.16', 3], `${phase} ${requested}`);
+      }
+    }
+  });
+
   it('is not held up by a size that it holds back itself', () => {
     assert.equal(
       clusterStateForRestore(duringRestore(anObservedCluster()).withSpec({ size: 1 }).observed).size,
