@@ -7,6 +7,7 @@ import type { ClusterFacts, MemberFacts } from '../model/restore/state-machine-t
 import { entriesSinceStart } from '../model/restore-revision-bump.ts';
 import { isFrozenForRestore } from '../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
+import { tlsAnnotationOf } from '../resources/tls-mode.ts';
 import { isAuthPaused, isAuthSettled } from './desired-auth-state.ts';
 import { desiredSizeOf, isEphemeral } from './desired-spec.ts';
 import { clusterIdOf, migrationOfCluster } from './members/cluster-formation-state.ts';
@@ -33,7 +34,13 @@ export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts 
       isFrozenForRestore(observed) ? Number.POSITIVE_INFINITY : desiredSizeOf(observed),
       statefulSet?.replicas ?? 0,
     ),
-    ...(statefulSet?.templateVersion && { version: formatEtcdVersion(statefulSet.templateVersion) }),
+    ...(statefulSet?.templateVersion && {
+      workload: {
+        version: formatEtcdVersion(statefulSet.templateVersion),
+        replicas: statefulSet.replicas,
+        tls: tlsAnnotationOf(statefulSet.tls),
+      },
+    }),
     isEphemeral: isEphemeral(observed),
     ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
     ...(observed.takeover && { isSuperseded: true }),

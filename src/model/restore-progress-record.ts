@@ -67,6 +67,9 @@ const preparedSchema = v.object({
   bytes: count,
 });
 
+/** What the restored data, and the old data in a rollback, need from a StatefulSet. `tls` is the Pods' annotation. */
+const workloadSchema = v.object({ version: v.string(), replicas: count, tls: v.string() });
+
 const transactionSchema = v.object({
   ...identity,
   kind: v.picklist(['New', 'Replace', 'Survivor']),
@@ -94,8 +97,8 @@ const transactionSchema = v.object({
       hadQuorum: v.boolean(),
       /** The Pods that existed then, and so may run the old data. */
       podUids: v.array(v.string()),
-      /** The etcd version that built the data. Absent in earlier releases, and if the cluster had no StatefulSet. */
-      version: v.exactOptional(v.string()),
+      /** The StatefulSet of the cluster that is replaced. Earlier releases do not record it, and remove it. */
+      workload: v.exactOptional(workloadSchema),
     }),
   ),
   /** Every copy that was offered. A Job that is restarted prepares a new copy with a new cluster ID. */
@@ -134,6 +137,7 @@ const recordSchema = v.object({
 export type RecordedSelection = Readonly<v.InferOutput<typeof selectionSchema>>;
 export type Replacement = v.InferOutput<typeof replacesSchema>[number];
 export type PreparedData = Readonly<v.InferOutput<typeof preparedSchema>>;
+export type RecordedWorkload = Readonly<v.InferOutput<typeof workloadSchema>>;
 export type Transaction = Readonly<v.InferOutput<typeof transactionSchema>>;
 export type FinishedRestore = Readonly<v.InferOutput<typeof finishedSchema>>;
 export type RestoreRecord = Readonly<Omit<v.InferOutput<typeof recordSchema>, 'format'>>;

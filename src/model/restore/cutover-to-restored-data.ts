@@ -50,10 +50,10 @@ export function cutOver(running: Running, job: ServingJob): RestoreAction {
   const { clusterUid, maxLearners, phase } = stored.formation;
   const { from, survivor } = active;
   const generation = stored.formation.generation + (from === undefined ? 0 : 1);
-  const { members, quorum, version } = cluster;
+  const { members, quorum, workload } = cluster;
   const podUids = members.map(({ uid }) => uid);
   const fields = {
-    cutover: { generation, hadQuorum: quorum === 'serving', podUids, ...(version && { version }) },
+    cutover: { generation, hadQuorum: quorum === 'serving', podUids, ...(from && workload && { workload }) },
     offered: [job.data],
   };
   // The first member is the usual seed, but another one has received the data if the first did not respond.

@@ -9,6 +9,7 @@ import type {
   FinishedRestore,
   PreparedData,
   RecordedSelection,
+  RecordedWorkload,
   RestoreRecord,
   Transaction,
 } from '../restore-progress-record.ts';
@@ -68,8 +69,7 @@ export type ClusterFacts = {
   readonly name: string;
   /** The number of Pods that the cluster is meant to have now. */
   readonly size: number;
-  /** The etcd version of the Pod template, with which the Job builds the data. */
-  readonly version?: string;
+  readonly workload?: RecordedWorkload;
   /** Whether deleting a Pod deletes its data. */
   readonly isEphemeral: boolean;
   /** Set while the source of a live migration still serves the data, or has taken it back. */

@@ -50,6 +50,11 @@ export function resolveRestore({
   const name = spec.clusterName;
   const { uid, statefulSet, cluster } =
     'stage' in observed ? { uid: restoreUid, statefulSet: undefined, cluster: observed } : observed;
+  if (statefulSet === undefined && active.cutover?.workload !== undefined) {
+    // The spec may have another version or TLS mode than the members, so a Job that runs is kept.
+    return `Waiting for the StatefulSet of ${name} to be created again.`;
+  }
+
   const { security, storage, podTemplate } = cluster.spec;
   // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
   const tls = statefulSet?.tls ?? tlsGoalOf(security);

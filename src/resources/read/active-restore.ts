@@ -1,7 +1,10 @@
 /** Queries about a cluster's restores, for the cluster reconciler. */
+
+import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import { isOutagePlanned, type Transaction } from '../../model/restore-progress-record.ts';
 import { nameEndingWith } from '../backup/run-name.ts';
-import type { ObservedCluster } from './observed-cluster.ts';
+import { tlsModeIn } from '../tls-mode.ts';
+import type { ObservedCluster, ObservedStatefulSet } from './observed-cluster.ts';
 
 /** Returns the running restore if it has begun to change the cluster. */
 export function restoreInEffect({ record }: ObservedCluster): Transaction | undefined {
@@ -9,12 +12,24 @@ export function restoreInEffect({ record }: ObservedCluster): Transaction | unde
   return active?.kind === 'New' || (active?.cutover ?? active?.fenced) !== undefined ? active : undefined;
 }
 
+type Workload = Pick<ObservedStatefulSet, 'templateVersion' | 'replicas' | 'tls'>;
+
+/** Returns the StatefulSet, or what the running restore has recorded about one that was deleted after its cutover. */
+export function workloadOf(observed: ObservedCluster): Workload | undefined {
+  const recorded = restoreInEffect(observed)?.cutover?.workload;
+  if (observed.statefulSet !== undefined || recorded === undefined) {
+    return observed.statefulSet;
+  }
+  const { version, replicas, tls } = recorded;
+  return { templateVersion: parseEtcdVersion(version), replicas, tls: tlsModeIn(tls) };
+}
+
 /**
  * Returns whether members are stopped for a restore. While they are, only a correction of the Pod template reaches
  * them, and no volume may be deleted.
  */
 export function isFrozenForRestore(observed: ObservedCluster): boolean {
-  return observed.statefulSet !== undefined && isOutagePlanned(restoreInEffect(observed));
+  return workloadOf(observed) !== undefined && isOutagePlanned(restoreInEffect(observed));
 }
 
 /** Returns the name of the EtcdRestore for `spec.recovery`, such as `demo-recovery-g2` or `demo-recovery-g2-a2`. */

@@ -30,9 +30,9 @@ describe('a Replace', () => {
     assert.equal(membersToStop(run.facts).length, 3);
   });
 
-  it('records the etcd version that built the data', () => {
-    const { restores } = seeding({ version: '3.5.35' }).facts.stored;
-    assert.equal(restores?.active?.cutover?.version, '3.5.35');
+  it('records the StatefulSet that the data is built for', () => {
+    const workload = { version: '3.5.35', replicas: 3, tls: 'client=tls,peer=tls' };
+    assert.deepEqual(seeding({ workload }).facts.stored.restores?.active?.cutover?.workload, workload);
   });
 
   it('completes only when all members serve the cluster ID that it produced', () => {

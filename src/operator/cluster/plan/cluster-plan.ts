@@ -26,7 +26,7 @@ import { FAULT_TOLERANT_VOTERS_MIN } from '../../../model/member.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { Configuration } from '../../../resources/configuration-record.ts';
-import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
+import { isFrozenForRestore, workloadOf } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { tlsGoalOf } from '../../../resources/tls-mode.ts';
 import type { AuthOutcome } from '../../auth/auth-reconciler.ts';
@@ -124,7 +124,7 @@ function startPlanning(observed: ObservedCluster, obstacles: Obstacles): Plannin
   const { version: next, desiredVersion, running, blocked } = planVersion(observed);
   const unreachable = blocked?.reason === 'StepNotSupported' ? { blocked } : undefined;
   const version = {
-    version: statefulSet?.templateVersion ?? running ?? next,
+    version: workloadOf(observed)?.templateVersion ?? running ?? next,
     desiredVersion,
     running,
     ...unreachable,
@@ -149,7 +149,7 @@ function planWithoutChange(
   spec: EtcdClusterSpec,
   rollout: RolloutPlan,
 ): ClusterPlan {
-  const replicas = observed.statefulSet?.replicas ?? 0;
+  const replicas = workloadOf(observed)?.replicas ?? 0;
   const configuration = { spec: { ...spec, size: replicas }, tls: applied.tls };
   return {
     blocked: undefined,
@@ -183,7 +183,7 @@ function planDuringRestore(planning: Planning): ClusterPlan {
 
   const rollout = planRolloutDuringRestore(observed);
   const plan = planWithoutChange(planning, isCorrection ? spec : withPodsOf(spec, applied.spec), rollout);
-  return { ...plan, keepsStatefulSet: !isCorrection };
+  return { ...plan, keepsStatefulSet: statefulSet !== undefined && !isCorrection };
 }
 
 function planChanges(planning: Planning): ClusterPlan {

@@ -12,6 +12,7 @@ import {
   parseEtcdVersion,
 } from '../../../model/etcd-version.ts';
 import type { Configuration } from '../../../resources/configuration-record.ts';
+import { workloadOf } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { PLAIN, tlsModeText } from '../../../resources/tls-mode.ts';
 import { jwtOf } from '../../../resources/token-signing-key.ts';
@@ -34,7 +35,7 @@ export function appliedConfigurationOf(observed: ObservedCluster, version: EtcdV
   const size = claimTemplate?.requestedBytes ?? 0;
   return {
     spec: size > volumeBytesOf(spec) ? { ...spec, storage: { ...spec.storage, size } } : spec,
-    tls: (statefulSet ?? pods[0])?.tls ?? PLAIN,
+    tls: (workloadOf(observed) ?? pods[0])?.tls ?? PLAIN,
   };
 }
 

@@ -4,8 +4,6 @@ import { mayVote, membershipOf } from '../../../cluster/members/last-known-membe
 import type { SizePlan } from '../../../cluster/scale-down.ts';
 import { blocked, planReturn, planScaleDown } from '../../../cluster/scale-down.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../../model/etcd-version.ts';
-import { isOutagePlanned } from '../../../model/restore-progress-record.ts';
-import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 /**
@@ -72,13 +70,9 @@ function sizeOfClaims({ claims }: ObservedCluster): number {
   return Math.max(-1, ...claims.filter(({ deleting }) => !deleting).map(({ ordinal }) => ordinal)) + 1;
 }
 
-/**
- * Plans a first start, the end of hibernation, or a StatefulSet that is created again. Too few Pods would never reach a
- * quorum, which the rollback of a restore needs too.
- */
+/** Plans a first start, or the end of hibernation, when too few Pods would never reach a quorum. */
 function planStart(observed: ObservedCluster, desired: number): SizePlan {
-  const hasMembers = formationOf(observed) === 'Formed' || isOutagePlanned(restoreInEffect(observed));
-  const before = hasMembers ? sizeBefore(observed) : 0;
+  const before = formationOf(observed) === 'Formed' ? sizeBefore(observed) : 0;
   return before > desired
     ? blocked(
         before,

@@ -7,6 +7,7 @@ import { isSettled, outageDeadlineMs } from '../../../cluster/members/find-unhea
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { quorumOf } from '../../../model/member.ts';
 import { SCHEMES, type Scheme } from '../../../model/member-names-and-urls.ts';
+import { workloadOf } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, type TlsMode, tlsGoalOf } from '../../../resources/tls-mode.ts';
 import { CLIENT_RELOAD_MS } from '../../tls/plan-ca-rotation.ts';
@@ -75,9 +76,9 @@ function planStep(view: TlsView): TlsPlan {
 }
 
 export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined): TlsView {
-  const { statefulSet, pods, cluster, nowMs } = observed;
+  const { pods, cluster, nowMs } = observed;
   // The Pods outlive a StatefulSet that is re-created.
-  const template = isBeforeFirstStart(observed) ? null : ((statefulSet ?? pods[0])?.tls ?? null);
+  const template = isBeforeFirstStart(observed) ? null : ((workloadOf(observed) ?? pods[0])?.tls ?? null);
   return {
     security: cluster.spec.security,
     template,

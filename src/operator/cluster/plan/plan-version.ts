@@ -197,7 +197,9 @@ function lowestVersion(observed: ObservedCluster): EtcdVersion | undefined {
     members.every(({ name }) => pods.some((pod) => pod.name === name && versionOf(pod) !== undefined));
   const before = parseEtcdVersion(cluster.status?.version ?? '');
   const counts = before === undefined || allRun || formationOf(observed) === 'Unformed';
-  return oldest(counts ? reportedVersions : [...reportedVersions, before]);
+  // A restore forms the cluster again, but from data that exists already.
+  const restored = parseEtcdVersion(restoreInEffect(observed)?.cutover?.workload?.version ?? '');
+  return oldest(counts ? reportedVersions : [...reportedVersions, before]) ?? restored;
 }
 
 /**
@@ -214,18 +216,16 @@ function versionOf(pod: ObservedPod): EtcdVersion | undefined {
  * Returns the version that wrote the data, from which the next upgrade starts, or undefined if there is no data yet.
  */
 function dataVersion(observed: ObservedCluster, running: EtcdVersion | undefined): EtcdVersion | undefined {
-  // A restore forms the cluster again, but from data that exists already.
-  const restored = parseEtcdVersion(restoreInEffect(observed)?.cutover?.version ?? '');
   switch (formationOf(observed)) {
     case 'Unformed':
     case 'Blocked':
     case 'unknown':
-      return restored;
+      return undefined;
     case 'Forming':
-      return restored ?? running;
+      return running;
     case 'Formed': {
       const template = observed.statefulSet?.templateVersion;
-      const createdFor = [template ?? restored, ...observed.pods.map(({ version }) => version)];
+      const createdFor = [template, ...observed.pods.map(({ version }) => version)];
       return running ?? oldest(createdFor.filter((version) => version !== undefined));
     }
   }
