@@ -1,5 +1,6 @@
 /** Tests restores and recoveries that lose their Job, are canceled, or run on ephemeral storage. */
 import assert from 'node:assert/strict';
+import type { AnyModel } from '../support/any-object.ts';
 import { applyBackup, backUp, beginRestore, keysOf, put, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import {
@@ -68,6 +69,34 @@ e2eTest(
     await cluster.untilSettled({ size: 3 });
     assert.equal(cluster.status().clusterID, clusterID);
     assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
+  },
+);
+
+e2eTest(
+  'a StatefulSet that is deleted during a restore returns without the edits that wait',
+  { minutes: 8 },
+  async (testbed) => {
+    const cluster = await createBackedUpCluster(testbed, { size: 3 });
+    const { space } = cluster;
+    const { version } = cluster.status();
+    const hasTls = cluster.object().spec.security?.tls?.enabled === true;
+    await holdBeforeCommit(cluster, 'back');
+    await space.view.until('the members have stopped', () => cluster.pods().length === 0);
+    const before: AnyModel = space.view.statefulSet('demo');
+
+    await cluster.edit({ size: 1, version: 'v3.7.3', security: { tls: { enabled: !hasTls } } });
+    await space.kubectl.must(['delete', 'statefulset', 'demo']);
+    const after: AnyModel = await space.view.until('the StatefulSet is created again', () => {
+      const set = space.view.statefulSet('demo');
+      return set?.metadata.uid !== before.metadata.uid && set;
+    });
+    assert.deepEqual([after.spec.replicas, after.spec.template], [3, before.spec.template]);
+
+    await cluster.edit({ size: 3, version, security: { tls: { enabled: hasTls } } });
+    await limitPods(space, undefined);
+    assert.equal(await resultOf(space, 'back'), 'Completed Completed');
+    await cluster.untilSettled({ size: 3 });
+    assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
   },
 );
 
