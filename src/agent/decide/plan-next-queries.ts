@@ -192,8 +192,8 @@ function isSelf(view: MemberView, memberId: string): boolean {
 }
 
 /**
- * Returns whether own data may start without waiting for queries. It may not if the volume casts doubt on the data, or
- * if a start has failed, as the start of a removed member does.
+ * Returns whether own data may start without waiting for queries. It may not if it is fenced, if the volume casts
+ * doubt on it, or if a start has failed, as the start of a removed member does.
  */
 function mayStartImmediately(view: MemberView): boolean {
   const wal = walOf(view);
@@ -204,6 +204,7 @@ function mayStartImmediately(view: MemberView): boolean {
     isOwnWithoutRecord(view, marker, wal) &&
     wal.isBlank !== true &&
     !isMarkedAsRemoved(marker, wal.memberId) &&
+    !view.history.isFenced &&
     !isDisputed(view) &&
     !isLogTooOld(view) &&
     decideRolledBack(view) === undefined &&

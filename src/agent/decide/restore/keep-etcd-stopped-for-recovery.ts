@@ -30,10 +30,17 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
  * Returns whether the data stays fenced if the next read of the record fails. A Job may be copying it. After the cutover,
  * it stays fenced until it is in quarantine.
  */
-export function isFencedAfter(view: MemberView, { kind, reason }: Decision): boolean {
-  const isReleased = view.etcd.kind === 'at-gate' && view.record.known && kind !== 'set-data-aside';
-  const isGone = walOf(view)?.kind === 'none';
-  return reason === 'HeldForRecovery' || (view.history.isFenced && !isReleased && !isGone);
+export function isFencedAfter(view: MemberView, { kind }: Decision): boolean {
+  const { etcd, record, history } = view;
+  if (walOf(view)?.kind === 'none') {
+    return false;
+  }
+
+  // A member that keeps running may not read the record again, and so would miss the removal of the fence.
+  const isStopped = etcd.kind === 'at-gate' || kind === 'stop-etcd';
+  return isStopped && record.known && kind !== 'set-data-aside'
+    ? isFencedForRecovery(view)
+    : history.isFenced;
 }
 
 /**

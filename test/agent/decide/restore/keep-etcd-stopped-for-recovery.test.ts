@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
+import { planNextQueries } from '../../../../src/agent/decide/plan-next-queries.ts';
 import { updateHistory } from '../../../../src/agent/decide/update-decision-history.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
@@ -49,6 +50,28 @@ describe('while the API server does not respond, a member', () => {
 
   it('stays fenced after its etcd container has restarted', () => {
     assert.equal(reasonAfter(FENCED, { ...FENCED, etcd: { kind: 'absent' } }, API_DOWN), 'HeldForRecovery');
+  });
+
+  it('stays fenced if it was waiting for something else when it read the fence', () => {
+    for (const problem of [
+      { volume: { kind: 'unreadable', why: 'EIO' } },
+      { volume: { ...dataVolume(), receivedBytes: 5 } },
+      { certificates: { kind: 'unusable', why: 'expired' } },
+    ] as const) {
+      assert.equal(reasonAfter(FENCED, { ...FENCED, ...problem }, API_DOWN), 'HeldForRecovery');
+      assert.equal(reasonAfter({ ...FENCED, ...problem }, API_DOWN), 'HeldForRecovery');
+    }
+  });
+
+  it('stays fenced if it has stopped etcd itself', () => {
+    const self = { ...aMemberView({}).self, canStopEtcd: true as const };
+    assert.equal(reasonAfter({ ...FENCED, self, etcd: running() }, { ...API_DOWN, self }), 'HeldForRecovery');
+  });
+
+  it('gives the API server the full time to say that the fence was removed', () => {
+    const history = { ...aHistory('gated', 60_000), isFenced: true };
+    const view = aMemberView({ volume: dataVolume(), etcd: LONG_AT_GATE, ...API_DOWN, history });
+    assert.equal(planNextQueries(view, false).brief, false);
   });
 
   it('stays fenced with adopted data, which has no marker', () => {
