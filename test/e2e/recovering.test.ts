@@ -8,6 +8,8 @@ import { openTerminal } from './support/terminal.ts';
 import { applyCluster } from './support/test-cluster.ts';
 import { startWriter } from './support/writer.ts';
 
+const PINO_INFO = 30;
+
 e2eTest(
   'kubectl etcd recover restores the quorum with every key after two of three volumes are lost',
   { minutes: 10 },
@@ -19,7 +21,7 @@ e2eTest(
       await put(cluster, key, value);
     }
     const { clusterID } = cluster.status();
-    const { namespace, view } = cluster.space;
+    const { namespace, view, logs } = cluster.space;
 
     await replacePods(cluster, ['demo-1', 'demo-2'], { claims: true });
     await view.until('the status reports the lost quorum and the lost data', () =>
@@ -42,11 +44,8 @@ e2eTest(
     await cluster.untilSettled({ size: 3 });
     assert.notEqual(cluster.status().clusterID, clusterID);
     const jobPods = view.history.map(({ name }) => name).filter((name) => /-restore-[a-z0-9]{5}$/.test(name));
-    assert.equal(
-      new Set(jobPods).size,
-      1,
-      'the first Pod of the Job reaches the survivor despite DNS caches',
-    );
+    const errors = logs.lines('restore').filter(({ line }) => Number(line['level']) > PINO_INFO);
+    assert.equal(new Set(jobPods).size, 1, `a Pod of the Job has failed: ${JSON.stringify(errors)}`);
     assert.deepEqual(await keysOf(cluster, 'kept/'), keys);
     const writer = await startWriter(cluster);
     await writer.untilMore(20);

@@ -22,7 +22,7 @@ const LIST_BYTES_MAX = 64 * 1024;
 const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
 
-type DataSource = {
+export type DataSource = {
   /** The URL of a server started by `serveData`. */
   readonly url: string;
   /** The SHA-256 digest of the expected file list. If undefined, any list is accepted. */

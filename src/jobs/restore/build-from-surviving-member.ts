@@ -12,7 +12,12 @@ import { databaseOf, readDatabaseProgress } from '../../adapters/etcd/read-offli
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import {
+  type DataSource,
+  type DownloadOptions,
+  downloadDataDirectory,
+} from '../../adapters/transfer/download-data-directory.ts';
+import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { inWorkFolder } from './build-data-directory.ts';
 import { type PrivateEtcd, withPrivateEtcd } from './temporary-etcd.ts';
 
@@ -28,6 +33,36 @@ class SurvivorUnusableError extends Error {
 }
 
 type SurvivorOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'absentVoterUrl'>;
+
+const RETRY_MS = 1_000;
+/** After this time the Pod fails. Its successor reads the address of the member again. */
+const RETRYING_MS_MAX = 30_000;
+
+/**
+ * Copies the data directory of the stopped member, with retries. The network of its new Pod may work only after some
+ * seconds, and its agent hashes all files before it responds.
+ */
+export async function downloadFromSurvivor(
+  source: DataSource,
+  folder: string,
+  { clock, ...options }: DownloadOptions & { readonly clock: Clock },
+  signal: AbortSignal,
+): Promise<void> {
+  const deadlineMs = clock.nowMs() + RETRYING_MS_MAX;
+  const download = (): Promise<string | undefined> =>
+    downloadDataDirectory(source, folder, options, signal).catch(async (error: unknown) => {
+      if (signal.aborted || clock.nowMs() >= deadlineMs) {
+        throw error;
+      }
+      await clock.pause(RETRY_MS, signal);
+      return download();
+    });
+
+  const why = await download();
+  if (why !== undefined) {
+    throw new Error(why);
+  }
+}
 
 /**
  * Builds the data directory, and returns the revision that the member had. `copyData` copies the data directory of the

@@ -7,7 +7,6 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { checkRestoredDataDirectory } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
-import { downloadDataDirectory } from '../../adapters/transfer/download-data-directory.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
@@ -22,6 +21,7 @@ import {
   WORK_PATH,
 } from '../../resources/restore/restore-job-config.ts';
 import type { StreamDigest } from '../../runtime/byte-stream.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
@@ -31,7 +31,7 @@ import type { JobEnvironment } from '../job-runtime/status-writer.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
 import { type BuiltData, buildFromRestorePoint, describeComparison } from './build-from-restore-point.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
-import { buildFromSurvivor } from './build-from-surviving-member.ts';
+import { buildFromSurvivor, downloadFromSurvivor } from './build-from-surviving-member.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from './temporary-etcd.ts';
 import { tooLargeError } from './unpack-snapshot.ts';
@@ -97,12 +97,9 @@ async function build(
 
   if (pick.kind === 'survivor') {
     const { url, member, maxLearners } = pick;
-    const copyData = async (folder: string): Promise<void> => {
-      const why = await downloadDataDirectory({ url, member }, folder, { identity, checkFreeSpace }, signal);
-      if (why !== undefined) {
-        throw new Error(why);
-      }
-    };
+    const options = { identity, checkFreeSpace, clock: systemClock };
+    const copyData = (folder: string): Promise<void> =>
+      downloadFromSurvivor({ url, member }, folder, options, signal);
     const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...data.version, maxLearners }) };
     return { ...withoutBackup, revision: await buildFromSurvivor(deps, copyData, data, workFolder, signal) };
   }
