@@ -37,6 +37,7 @@ export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts 
     ...(statefulSet?.templateVersion && {
       workload: {
         version: formatEtcdVersion(statefulSet.templateVersion),
+        ...(statefulSet.templateImage && { image: statefulSet.templateImage }),
         replicas: statefulSet.replicas,
         tls: tlsAnnotationOf(statefulSet.tls),
       },

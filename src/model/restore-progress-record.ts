@@ -68,7 +68,12 @@ const preparedSchema = v.object({
 });
 
 /** What the restored data, and the old data in a rollback, need from a StatefulSet. `tls` is the Pods' annotation. */
-const workloadSchema = v.object({ version: v.string(), replicas: count, tls: v.string() });
+const workloadSchema = v.object({
+  version: v.string(),
+  image: v.exactOptional(v.string()),
+  replicas: count,
+  tls: v.string(),
+});
 
 const transactionSchema = v.object({
   ...identity,
@@ -82,6 +87,8 @@ const transactionSchema = v.object({
   revisionFloor: count,
   /** The cluster that is replaced, and that a rollback returns to. */
   from: v.exactOptional(v.object({ clusterId: etcdIdSchema, generation: count })),
+  /** Its StatefulSet, from the time at which the members stop. Earlier releases do not record it, and remove it. */
+  workload: v.exactOptional(workloadSchema),
   /** The members that must stop so that their WALs can be compared. */
   fenced: v.exactOptional(v.array(v.string())),
   /** The member whose data a recovery uses. */
@@ -97,8 +104,6 @@ const transactionSchema = v.object({
       hadQuorum: v.boolean(),
       /** The Pods that existed then, and so may run the old data. */
       podUids: v.array(v.string()),
-      /** The StatefulSet of the cluster that is replaced. Earlier releases do not record it, and remove it. */
-      workload: v.exactOptional(workloadSchema),
     }),
   ),
   /** Every copy that was offered. A Job that is restarted prepares a new copy with a new cluster ID. */

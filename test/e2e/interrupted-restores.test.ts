@@ -76,15 +76,15 @@ e2eTest(
   'a StatefulSet that is deleted during a restore returns without the edits that wait',
   { minutes: 8 },
   async (testbed) => {
-    const cluster = await createBackedUpCluster(testbed, { size: 3 });
+    const cluster = await createBackedUpCluster(testbed, { size: 3, security: {} });
     const { space } = cluster;
-    const { version } = cluster.status();
-    const hasTls = cluster.object().spec.security?.tls?.enabled === true;
+    const { version = null } = cluster.status();
     await holdBeforeCommit(cluster, 'back');
     await space.view.until('the members have stopped', () => cluster.pods().length === 0);
     const before: AnyModel = space.view.statefulSet('demo');
 
-    await cluster.edit({ size: 1, version: 'v3.7.3', security: { tls: { enabled: !hasTls } } });
+    const tls = { certificateSecret: 'not-created', caSecret: 'not-created' };
+    await cluster.edit({ size: 1, version: 'v3.7.3', security: { tls } });
     await space.kubectl.must(['delete', 'statefulset', 'demo']);
     const after: AnyModel = await space.view.until('the StatefulSet is created again', () => {
       const set = space.view.statefulSet('demo');
@@ -92,7 +92,7 @@ e2eTest(
     });
     assert.deepEqual([after.spec.replicas, after.spec.template], [3, before.spec.template]);
 
-    await cluster.edit({ size: 3, version, security: { tls: { enabled: hasTls } } });
+    await cluster.edit({ size: 3, version, security: { tls: null } as never });
     await limitPods(space, undefined);
     assert.equal(await resultOf(space, 'back'), 'Completed Completed');
     await cluster.untilSettled({ size: 3 });

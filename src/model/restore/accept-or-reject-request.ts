@@ -133,6 +133,7 @@ function transactionOf(request: RestoreRequest, record: RestoreRecord, facts: Re
   const { name, uid, specDigest, kind, isDryRun } = request;
   const { stored, cluster, nowMs } = facts;
   const { formation } = stored;
+  const { survivors, workload } = cluster;
   const now = new Date(nowMs).toISOString();
   return {
     name,
@@ -149,7 +150,11 @@ function transactionOf(request: RestoreRequest, record: RestoreRecord, facts: Re
       ? { from: { clusterId: formation.clusterId, generation: formation.generation } }
       : {}),
     ...(kind === 'Survivor'
-      ? { state: 'Fencing', fenced: cluster.survivors.map((survivor) => survivor.name) }
+      ? {
+          state: 'Fencing',
+          fenced: survivors.map((survivor) => survivor.name),
+          ...(workload && { workload }),
+        }
       : { state: 'Preparing' }),
   };
 }

@@ -53,7 +53,8 @@ export function cutOver(running: Running, job: ServingJob): RestoreAction {
   const { members, quorum, workload } = cluster;
   const podUids = members.map(({ uid }) => uid);
   const fields = {
-    cutover: { generation, hadQuorum: quorum === 'serving', podUids, ...(from && workload && { workload }) },
+    cutover: { generation, hadQuorum: quorum === 'serving', podUids },
+    ...(from && workload && { workload }),
     offered: [job.data],
   };
   // The first member is the usual seed, but another one has received the data if the first did not respond.

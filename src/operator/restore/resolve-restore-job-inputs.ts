@@ -50,7 +50,7 @@ export function resolveRestore({
   const name = spec.clusterName;
   const { uid, statefulSet, cluster } =
     'stage' in observed ? { uid: restoreUid, statefulSet: undefined, cluster: observed } : observed;
-  if (statefulSet === undefined && active.cutover?.workload !== undefined) {
+  if (statefulSet === undefined && active.workload !== undefined) {
     // The spec may have another version or TLS mode than the members, so a Job that runs is kept.
     return `Waiting for the StatefulSet of ${name} to be created again.`;
   }

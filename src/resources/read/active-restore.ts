@@ -12,16 +12,16 @@ export function restoreInEffect({ record }: ObservedCluster): Transaction | unde
   return active?.kind === 'New' || (active?.cutover ?? active?.fenced) !== undefined ? active : undefined;
 }
 
-type Workload = Pick<ObservedStatefulSet, 'templateVersion' | 'replicas' | 'tls'>;
+type Workload = Pick<ObservedStatefulSet, 'templateVersion' | 'templateImage' | 'replicas' | 'tls'>;
 
-/** Returns the StatefulSet, or what the running restore has recorded about one that was deleted after its cutover. */
+/** Returns the StatefulSet, or what the running restore has recorded about one that was deleted. */
 export function workloadOf(observed: ObservedCluster): Workload | undefined {
-  const recorded = restoreInEffect(observed)?.cutover?.workload;
+  const recorded = restoreInEffect(observed)?.workload;
   if (observed.statefulSet !== undefined || recorded === undefined) {
     return observed.statefulSet;
   }
-  const { version, replicas, tls } = recorded;
-  return { templateVersion: parseEtcdVersion(version), replicas, tls: tlsModeIn(tls) };
+  const { version, image, replicas, tls } = recorded;
+  return { templateVersion: parseEtcdVersion(version), templateImage: image, replicas, tls: tlsModeIn(tls) };
 }
 
 /**

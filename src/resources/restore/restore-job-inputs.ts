@@ -25,7 +25,7 @@ export type RestoreJobTarget = {
 
 export type RestoreProgress = Pick<
   Transaction,
-  'uid' | 'survivor' | 'revisionFloor' | 'selection' | 'cutover'
+  'uid' | 'survivor' | 'revisionFloor' | 'selection' | 'cutover' | 'workload'
 >;
 
 type RestoreOptions = { readonly bumpsRevision: boolean; readonly skipsHashCheck: boolean };

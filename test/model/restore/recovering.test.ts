@@ -10,14 +10,32 @@ function aSurvivor(ordinal: number, index: bigint, isFenced = true): Survivor {
 }
 
 /** A cluster of five, so that two survivors are no quorum. */
-function recovery(survivors: readonly Survivor[], survivor = 'Newest'): RestoreRun {
+function recovery(survivors: readonly Survivor[], survivor = 'Newest', cluster = {}): RestoreRun {
   const request = aRequest('recovery', { kind: 'Survivor', survivor, requiresQuorumLoss: true });
-  return new RestoreRun(request, { size: 5, quorum: 'lost', quorumSize: 3, servedClusterIds: [], survivors });
+  return new RestoreRun(request, {
+    size: 5,
+    quorum: 'lost',
+    quorumSize: 3,
+    servedClusterIds: [],
+    survivors,
+    ...cluster,
+  });
 }
 
 const TWO = [aSurvivor(0, 10n), aSurvivor(2, 12n)];
 
 describe('a recovery from a survivor', () => {
+  it('records the StatefulSet when it stops the survivors, and keeps the record if the StatefulSet is gone', () => {
+    const workload = { version: '3.5.35', replicas: 5, tls: 'client=tls,peer=tls' };
+    const run = recovery(TWO, 'Newest', { workload });
+    assert.equal(run.settle(), 'Preparing start-job');
+    assert.deepEqual(run.facts.stored.restores?.active?.workload, workload);
+    run.settle({ workload: undefined } as never);
+    run.serve();
+    assert.ok(run.facts.stored.restores?.active?.cutover);
+    assert.deepEqual(run.facts.stored.restores?.active?.workload, workload);
+  });
+
   it('stops the survivors, and then seeds from the newest log', () => {
     const run = recovery([aSurvivor(0, 10n), aSurvivor(2, 11n, false)]);
     assert.equal(run.settle(), 'Fencing MembersStop');

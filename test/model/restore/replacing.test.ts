@@ -32,7 +32,7 @@ describe('a Replace', () => {
 
   it('records the StatefulSet that the data is built for', () => {
     const workload = { version: '3.5.35', replicas: 3, tls: 'client=tls,peer=tls' };
-    assert.deepEqual(seeding({ workload }).facts.stored.restores?.active?.cutover?.workload, workload);
+    assert.deepEqual(seeding({ workload }).facts.stored.restores?.active?.workload, workload);
   });
 
   it('completes only when all members serve the cluster ID that it produced', () => {

@@ -69,16 +69,17 @@ export function withVersion(observed: ObservedCluster, version: EtcdVersion): Et
 
 /** Prefers the image that has served, because the template's may be the reason why the members are down. */
 function withImageThatRan(
-  { statefulSet, pods }: ObservedCluster,
+  observed: ObservedCluster,
   { image: _image, ...spec }: EtcdClusterSpec,
   version: string,
 ): EtcdClusterSpec {
-  const served = statefulSet?.configurations?.served?.spec;
+  const served = observed.statefulSet?.configurations?.served?.spec;
   if (served?.version === version) {
     return withFieldsOf<EtcdClusterSpec>(spec, served, ['image', 'repository']);
   }
+  const workload = workloadOf(observed);
   const { image } =
-    [{ version: statefulSet?.templateVersion, image: statefulSet?.templateImage }, ...pods].find(
+    [{ version: workload?.templateVersion, image: workload?.templateImage }, ...observed.pods].find(
       (each) => each.version !== undefined && formatEtcdVersion(each.version) === version,
     ) ?? {};
   return image === undefined ? spec : { ...spec, image };

@@ -19,7 +19,7 @@ import {
 } from '../../../model/etcd-version.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { CONVERTS_MINOR, UNREADABLE_SINCE_MINOR } from '../../../model/wal-v2-entry-scan-result.ts';
-import { restoreInEffect } from '../../../resources/read/active-restore.ts';
+import { workloadOf } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */
@@ -46,7 +46,7 @@ const UNSCHEDULABLE = 'Unschedulable';
  * @param mayRepair whether the version is the only part of the template that can explain Pods that do not start
  */
 export function planVersion(observed: ObservedCluster, mayRepair = true): VersionPlan {
-  const template = observed.statefulSet?.templateVersion;
+  const template = workloadOf(observed)?.templateVersion;
   const running = lowestVersion(observed);
   const from = dataVersion(observed, running);
   const requested = parseEtcdVersion(observed.cluster.spec.version ?? DEFAULT_ETCD_VERSION);
@@ -197,9 +197,7 @@ function lowestVersion(observed: ObservedCluster): EtcdVersion | undefined {
     members.every(({ name }) => pods.some((pod) => pod.name === name && versionOf(pod) !== undefined));
   const before = parseEtcdVersion(cluster.status?.version ?? '');
   const counts = before === undefined || allRun || formationOf(observed) === 'Unformed';
-  // A restore forms the cluster again, but from data that exists already.
-  const restored = parseEtcdVersion(restoreInEffect(observed)?.cutover?.workload?.version ?? '');
-  return oldest(counts ? reportedVersions : [...reportedVersions, before]) ?? restored;
+  return oldest(counts ? reportedVersions : [...reportedVersions, before]);
 }
 
 /**
@@ -224,7 +222,7 @@ function dataVersion(observed: ObservedCluster, running: EtcdVersion | undefined
     case 'Forming':
       return running;
     case 'Formed': {
-      const template = observed.statefulSet?.templateVersion;
+      const template = workloadOf(observed)?.templateVersion;
       const createdFor = [template, ...observed.pods.map(({ version }) => version)];
       return running ?? oldest(createdFor.filter((version) => version !== undefined));
     }

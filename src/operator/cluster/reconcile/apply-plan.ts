@@ -4,6 +4,7 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { memberLabelsOf } from '../../../resources/pod-template.ts';
+import { workloadOf } from '../../../resources/read/active-restore.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
 import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
@@ -167,7 +168,7 @@ async function applyChanges(
     { step: 'template', end: ofTemplate },
   ];
   const template = obstacleOf(ofTemplate);
-  if (observed.statefulSet === undefined && observed.pods.length === 0 && (unavailable ?? template)) {
+  if (workloadOf(observed) === undefined && observed.pods.length === 0 && (unavailable ?? template)) {
     // The Pods of a new cluster could not start, so nothing is created.
     return { plan: draft, results: checks };
   }

@@ -7,7 +7,7 @@ import { type Obstacles, planCluster } from '../../../../src/operator/cluster/pl
 import { withSpec } from '../../../../src/operator/cluster/plan/configuration.ts';
 import { volumeCheckSubjectOf } from '../../../../src/operator/cluster/plan/plan-volume-replacement.ts';
 import type { ObservedCluster } from '../../../../src/resources/read/observed-cluster.ts';
-import { PLAIN, type TlsMode } from '../../../../src/resources/tls-mode.ts';
+import type { TlsMode } from '../../../../src/resources/tls-mode.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { version } from '../../../support/observed-objects-fixture.ts';
 
@@ -60,46 +60,6 @@ describe('a restore', () => {
     });
     assert.deepEqual([plan.keepsStatefulSet, plan.configuration.spec.resources], [true, undefined]);
     assert.equal(plan.configuration.spec.onSuperseded, 'Stop');
-  });
-
-  describe('whose StatefulSet is deleted', () => {
-    const served = anObservedCluster().served();
-    const cutover = { generation: 2, workload: clusterStateForRestore(served.observed).workload };
-    const planIn = (phase: string, state: string, { observed }: AnObservedCluster, hasPods: boolean) => {
-      const active = { name: 'r', kind: 'Replace', state, from: {}, cutover };
-      return planCluster({
-        ...observed,
-        cluster: { ...observed.cluster, status: {} },
-        record: { kind: 'present', record: { phase, generation: 2 }, restores: { active, history: [] } },
-        statefulSet: undefined,
-        pods: hasPods ? observed.pods : [],
-      } as never);
-    };
-    const security = { tls: { enabled: true } };
-
-    it('gets one with the same version, size and TLS mode while the members are stopped', () => {
-      const stuck = [0, 1, 2].reduce((each, ordinal) => each.stuck(ordinal, 'ImagePullBackOff'), served);
-      const states = { Unformed: 'Seeding', Forming: 'Seeding', Formed: 'RollingBack' };
-      for (const [phase, state] of Object.entries(states)) {
-        for (const edit of [
-          { size: 0, version: '3.5.35' },
-          { size: 1, version: '3.7.3', security },
-        ]) {
-          for (const hasPods of [true, false]) {
-            const { configuration, keepsStatefulSet } = planIn(phase, state, stuck.withSpec(edit), hasPods);
-            const { spec, tls } = configuration;
-            assert.deepEqual([spec.version, spec.size, tls, keepsStatefulSet], ['3.6.16', 3, PLAIN, false]);
-          }
-        }
-      }
-    });
-
-    it('knows the version and the TLS mode of the committed data before any member has run', () => {
-      const edited = served.withSpec({ version: '3.7.3', security });
-      const { configuration, version: planned } = planIn('Formed', 'Joining', edited, false);
-      assert.deepEqual([configuration.spec.version, configuration.tls], ['3.6.16', PLAIN]);
-      assert.deepEqual(planned.running, version('3.6.16'));
-    });
   });
 
   it('is not held up by a size that it holds back itself', () => {
