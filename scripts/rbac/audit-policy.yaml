@@ -5,15 +5,15 @@ kind: Policy
 # ResponseStarted is kept, because a watch can still be open when the log is read.
 omitStages: [RequestReceived]
 rules:
-  - level: None
-    userGroups: ['system:serviceaccounts:kube-system']
-  - level: Metadata
-    userGroups: ['system:serviceaccounts']
-  # Denials are expected after an account's namespace or RoleBinding is deleted.
+  # Denials are expected after an account's namespace, Role or RoleBinding is deleted, also by the garbage collector.
   - level: Metadata
     verbs: [delete]
     resources:
       - resources: [namespaces]
       - group: rbac.authorization.k8s.io
-        resources: [rolebindings]
+        resources: [roles, rolebindings]
+  - level: None
+    userGroups: ['system:serviceaccounts:kube-system']
+  - level: Metadata
+    userGroups: ['system:serviceaccounts']
   - level: None

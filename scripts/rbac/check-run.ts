@@ -66,6 +66,7 @@ export function checkRunPermissions(audited: AuditedRun): PermissionReport {
     call.account === operator?.account ||
     CHART_JOB_ACCOUNT.test(call.account) ||
     TEST_ACCOUNT.test(call.account) ||
+    call.account.startsWith('system:serviceaccount:kube-system:') ||
     asAgentCall(call, isTestNamespace) !== undefined ||
     ofJob(call, isTestNamespace) !== undefined;
   const unknownCalls = calls.filter(
@@ -135,19 +136,23 @@ function checkAccount(
 
 /**
  * Returns the calls that RBAC denied. Ignores denials that tests trigger on purpose, denials in a namespace that is
- * being deleted, and denials after `helm uninstall` has deleted the RoleBinding of Pods that are still running.
+ * being deleted, and denials after `helm uninstall` or the garbage collector has deleted the Role or the RoleBinding of
+ * Pods that are still running.
  */
 function findDenials({ calls, operator, isTestNamespace }: AuditedRun): readonly string[] {
   const deletedNamespaces = new Set<string>();
-  const unbound = new Set<string>();
+  const deletedGrants = new Set<string>();
   const found = new Set<string>();
   for (const call of calls) {
     const { resource, verb, namespace = '', name = '', account } = call;
     if (resource === 'namespaces' && verb === 'delete') {
       deletedNamespaces.add(name);
     }
-    if (resource === 'rolebindings' && verb === 'delete') {
-      unbound.add(`system:serviceaccount:${namespace}:${name}`);
+    const grant = `${resource} system:serviceaccount:${namespace}:${name}`;
+    if (verb === 'delete') {
+      deletedGrants.add(grant);
+    } else if (verb === 'patch') {
+      deletedGrants.delete(grant);
     }
     const isOperatorCall = account === operator?.account;
     // The operator revokes this permission when a migration ends, which a stopping agent may not have seen yet.
@@ -162,7 +167,7 @@ function findDenials({ calls, operator, isTestNamespace }: AuditedRun): readonly
       !call.isAllowed &&
       !isExpected &&
       !deletedNamespaces.has(namespace) &&
-      !unbound.has(account)
+      !['roles', 'rolebindings'].some((kind) => deletedGrants.has(`${kind} ${account}`))
     ) {
       found.add(`${account} was denied: ${callText(call)}`);
     }

@@ -69,6 +69,19 @@ describe('the permission check of a test run', () => {
     assert.deepEqual(check(uninstall, denied), []);
   });
 
+  it('accepts denials from the garbage collection of a Role or its binding until it is created again', () => {
+    const check = (...calls: AuditedCall[]) => problems(calls, { isFullRun: false });
+    const denied = byAgent({ resource: 'pods', name: 'my-etcd-2', isAllowed: false });
+    for (const resource of ['roles', 'rolebindings']) {
+      const object = { resource, name: 'my-etcd-agent' };
+      const account = 'system:serviceaccount:kube-system:generic-garbage-collector';
+      const collected = inTest({ ...object, account, verb: 'delete' });
+      const created = inTest({ ...object, account: 'user', verb: 'patch' });
+      assert.deepEqual(check(collected, denied, created), []);
+      assertProblems(check(collected, created, denied), /was denied/);
+    }
+  });
+
   it('accepts that the agents of a release delete member Pods, but not that other agents do', () => {
     const check = (call: AuditedCall) => problems([call], { isFullRun: false });
     const restart = byAgent({ resource: 'pods', verb: 'delete', name: 'my-etcd-2' });
