@@ -31,16 +31,17 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
  * it stays fenced until it is in quarantine.
  */
 export function isFencedAfter(view: MemberView, { kind }: Decision): boolean {
-  const { etcd, record, history } = view;
-  if (walOf(view)?.kind === 'none') {
+  const { etcd, history } = view;
+  if (kind === 'stop-etcd') {
+    return isFencedForRecovery(view);
+  }
+  // A member that keeps running may not read the record again, and so would miss the removal of the fence.
+  if (etcd.kind === 'running' || walOf(view)?.kind === 'none') {
     return false;
   }
 
-  // A member that keeps running may not read the record again, and so would miss the removal of the fence.
-  const isStopped = etcd.kind === 'at-gate' || kind === 'stop-etcd';
-  return isStopped && record.known && kind !== 'set-data-aside'
-    ? isFencedForRecovery(view)
-    : history.isFenced;
+  const isCurrent = versionedRecordOf(view)?.record.phase === 'Formed' && kind !== 'set-data-aside';
+  return etcd.kind === 'at-gate' && isCurrent ? isFencedForRecovery(view) : history.isFenced;
 }
 
 /**

@@ -82,10 +82,17 @@ describe('while the API server does not respond, a member', () => {
   it('stays fenced between the cutover and the quarantine of its data', () => {
     assert.equal(reasonAfter(FENCED, CUTOVER), 'DataDiscarded');
     assert.equal(reasonAfter(FENCED, CUTOVER, API_DOWN), 'HeldForRecovery');
+    const certificates = { kind: 'unusable', why: 'expired' } as const;
+    assert.equal(reasonAfter(FENCED, { ...CUTOVER, certificates }, API_DOWN), 'HeldForRecovery');
   });
 
   it('resumes if it has read that the fence was removed', () => {
     assert.equal(reasonAfter(FENCED, RELEASED, API_DOWN), 'OwnData');
+  });
+
+  it('resumes if it has failed to stop etcd, and the fence was then removed', () => {
+    const started = { self: { ...aMemberView({}).self, canStopEtcd: true as const }, etcd: running() };
+    assert.equal(reasonAfter({ ...FENCED, ...started }, { ...RELEASED, ...started }, API_DOWN), 'OwnData');
   });
 
   it('resumes if the fenced data was replaced', () => {
