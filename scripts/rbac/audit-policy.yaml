@@ -6,8 +6,9 @@ kind: Policy
 omitStages: [RequestReceived]
 rules:
   # Denials are expected after an account's namespace, Role or RoleBinding is deleted, also by the garbage collector.
+  # They count again after the operator, which may run as a user, has applied the object.
   - level: Metadata
-    verbs: [delete]
+    verbs: [delete, patch]
     resources:
       - resources: [namespaces]
       - group: rbac.authorization.k8s.io
