@@ -87,7 +87,7 @@ const transactionSchema = v.object({
   revisionFloor: count,
   /** The cluster that is replaced, and that a rollback returns to. */
   from: v.exactOptional(v.object({ clusterId: etcdIdSchema, generation: count })),
-  /** Its StatefulSet, from the time at which the members stop. Earlier releases do not record it, and remove it. */
+  /** Its StatefulSet, until a stopped member serves again. Earlier releases do not record it, and remove it. */
   workload: v.exactOptional(workloadSchema),
   /** The members that must stop so that their WALs can be compared. */
   fenced: v.exactOptional(v.array(v.string())),

@@ -156,10 +156,15 @@ export function planJoining(running: Running): RestoreAction {
   const data = active.survivor === undefined ? backup : `the data of ${active.survivor.name}`;
   const serves = `${cluster.name} serves ${data} as cluster ${clusterId}.`;
   const missing = cluster.incomplete === undefined ? '' : ` Still waiting: ${cluster.incomplete}.`;
+  if (isServing && (mustEnd || missing === '')) {
+    return finish(running, 'Completed', { reason: 'Completed', message: `${serves}${missing}` });
+  }
   if (isServing) {
-    return mustEnd || missing === ''
-      ? finish(running, 'Completed', { reason: 'Completed', message: `${serves}${missing}` })
-      : wait('QuorumServes', `${serves}${missing}`);
+    // The edits that have waited are rolled out now, so the recorded StatefulSet would become outdated.
+    const { workload, ...rest } = active;
+    return workload === undefined
+      ? wait('QuorumServes', `${serves}${missing}`)
+      : enter({ ...running, active: rest }, 'Joining');
   }
   if (!mustEnd) {
     return wait('MembersJoin', 'The restore is committed. Waiting for the first member to serve.');

@@ -43,6 +43,15 @@ describe('a Replace', () => {
     assert.equal(run.settle({ incomplete: undefined }), 'Completed Completed');
   });
 
+  it('forgets the StatefulSet once a member serves, because edits then change it again', () => {
+    const run = seeding({ workload: { version: '3.5.35', replicas: 3, tls: 'client=tls,peer=tls' } });
+    run.commit();
+    assert.equal(run.settle(), 'Joining MembersJoin');
+    assert.ok(run.facts.stored.restores?.active?.workload);
+    assert.equal(run.settle({ servedClusterIds: [RESTORED], incomplete: 'demo-2' }), 'Joining QuorumServes');
+    assert.equal(run.facts.stored.restores?.active?.workload, undefined);
+  });
+
   it('offers the data of a Job that was restarted, in the same generation', () => {
     const run = seeding();
     run.job = { kind: 'obsolete' };

@@ -168,8 +168,10 @@ async function applyChanges(
     { step: 'template', end: ofTemplate },
   ];
   const template = obstacleOf(ofTemplate);
-  if (workloadOf(observed) === undefined && observed.pods.length === 0 && (unavailable ?? template)) {
-    // The Pods of a new cluster could not start, so nothing is created.
+  // A restore has recorded a TLS mode to hold on to, but no template.
+  const cannotStart = template ?? (workloadOf(observed) === undefined ? unavailable : undefined);
+  if (observed.statefulSet === undefined && observed.pods.length === 0 && cannotStart) {
+    // The first Pods could not start, so nothing is created.
     return { plan: draft, results: checks };
   }
 
