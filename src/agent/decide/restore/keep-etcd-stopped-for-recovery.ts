@@ -7,7 +7,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { wait } from '../build-decisions.ts';
 import { migrationOf } from '../migration/join-source.ts';
-import { awaitsAdoption, versionedRecordOf, walOf } from '../startup/volume-data-ownership.ts';
+import { awaitsAdoption, recordOf, versionedRecordOf, walOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
@@ -40,7 +40,7 @@ export function isFencedAfter(view: MemberView, { kind }: Decision): boolean {
     return false;
   }
 
-  const isCurrent = versionedRecordOf(view)?.record.phase === 'Formed' && kind !== 'set-data-aside';
+  const isCurrent = recordOf(view)?.phase === 'Formed' && kind !== 'set-data-aside';
   return etcd.kind === 'at-gate' && isCurrent ? isFencedForRecovery(view) : history.isFenced;
 }
 
