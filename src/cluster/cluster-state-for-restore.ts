@@ -42,6 +42,7 @@ export function clusterStateForRestore(observed: ObservedCluster): ClusterFacts 
         tls: tlsAnnotationOf(statefulSet.tls),
       },
     }),
+    ...(statefulSet === undefined && { isStatefulSetMissing: true }),
     isEphemeral: isEphemeral(observed),
     ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
     ...(observed.takeover && { isSuperseded: true }),

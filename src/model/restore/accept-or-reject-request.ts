@@ -1,7 +1,13 @@
 /** Decides whether a request starts, waits or is rejected. Nothing in the cluster has been changed at this point. */
 import type { Problem } from '../problem-reason-and-message.ts';
 import type { FinishedRestore, RestoreRecord, Transaction } from '../restore-progress-record.ts';
-import { checkAgents, checkQuorumLoss, checkSurvivors, type Objection } from './preflight-checks.ts';
+import {
+  checkAgents,
+  checkQuorumLoss,
+  checkStatefulSet,
+  checkSurvivors,
+  type Objection,
+} from './preflight-checks.ts';
 import type { Progress, RestoreFacts, RestoreRequest } from './state-machine-types.ts';
 import { finishedEntry, withFinished } from './state-transitions.ts';
 
@@ -97,8 +103,9 @@ function objectionTo(
 function checkTarget(
   { expectedClusterId, isDryRun }: RestoreRequest,
   { isHistoryIncomplete }: RestoreRecord,
-  { stored: { formation }, cluster: { name, size, belongsToSource, isSuperseded } }: RestoreFacts,
+  { stored: { formation }, cluster }: RestoreFacts,
 ): Objection | undefined {
+  const { name, size, belongsToSource, isSuperseded } = cluster;
   if (belongsToSource) {
     const message = `${name} is in a migration, and shares its data with the members of the source. Nothing was changed. Finish the migration first, or restore into a new cluster. If the quorum is lost, try again after a minute.`;
     return { reason: 'ClusterMigrating', message, isFinal: true };
@@ -121,11 +128,9 @@ function checkTarget(
     const message = `The record of earlier restores of ${name} is incomplete, so this restore may have run before. Nothing was changed. To replace the current data, create a restore with spec.clusterID: "${clusterId}".`;
     return { reason: 'HistoryUnknown', message, isFinal: true };
   }
+  const message = `${name} is hibernated. The restore starts when you scale it up.`;
   return size === 0 && !isDryRun
-    ? {
-        reason: 'ClusterHibernated',
-        message: `${name} is hibernated. The restore starts when you scale it up.`,
-      }
+    ? (checkStatefulSet(cluster) ?? { reason: 'ClusterHibernated', message })
     : undefined;
 }
 

@@ -53,6 +53,12 @@ export function checkLogEnds(unreported: readonly string[]): Objection | undefin
       };
 }
 
+/** Without a StatefulSet, the size is 0, although the cluster was not scaled down. */
+export function checkStatefulSet({ name, isStatefulSetMissing }: ClusterFacts): Objection | undefined {
+  const message = `The StatefulSet ${name} does not exist. The restore waits until the StatefulSet is created again. If this persists, run: kubectl etcd why ${name}`;
+  return isStatefulSetMissing && { reason: 'AgentsNotReady', message };
+}
+
 export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Objection | undefined {
   // A recovery cannot wait for lost members. Their agents read the record when they return.
   const outdated = kind === 'Replace' ? cluster.members.filter(({ canRestore }) => !canRestore) : [];

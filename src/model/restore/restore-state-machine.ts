@@ -36,6 +36,7 @@ import {
   checkQuorumLoss,
   checkReplacements,
   checkSpace,
+  checkStatefulSet,
   type Objection,
 } from './preflight-checks.ts';
 import type { RestoreAction, RestoreFacts, RestoreRequest, Running } from './state-machine-types.ts';
@@ -150,7 +151,7 @@ function objectionToCutover(
   const { cluster, active } = running;
   if (!active.isDryRun && (cluster.size === 0 || (active.survivor?.ordinal ?? 0) >= cluster.size)) {
     const message = `${cluster.name} was scaled to ${cluster.size}. The restore continues when you scale it up.`;
-    return { reason: 'ClusterHibernated', message };
+    return checkStatefulSet(cluster) ?? { reason: 'ClusterHibernated', message };
   }
   return (
     checkQuorumLoss(request, cluster) ??

@@ -70,6 +70,7 @@ export type ClusterFacts = {
   /** The number of Pods that the cluster is meant to have now. */
   readonly size: number;
   readonly workload?: RecordedWorkload;
+  readonly isStatefulSetMissing?: true;
   /** Whether deleting a Pod deletes its data. */
   readonly isEphemeral: boolean;
   /** Set while the source of a live migration still serves the data, or has taken it back. */

@@ -18,7 +18,11 @@ function verdictOn(run: RestoreRun, request: RestoreRequest): string {
 describe('a request for a restore', () => {
   const obstacles = {
     ClusterHibernated: [{ size: 0 }],
-    AgentsNotReady: [{ members: someMembers({ canRestore: false }) }, { isEphemeral: true }],
+    AgentsNotReady: [
+      { members: someMembers({ canRestore: false }) },
+      { isEphemeral: true },
+      { size: 0, isStatefulSetMissing: true as const },
+    ],
   };
   for (const [reason, clusters] of Object.entries(obstacles)) {
     it(`waits with ${reason}, for a day at most`, () => {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterStateForRestore } from '../../../../src/cluster/cluster-state-for-restore.ts';
+import { checkStatefulSet } from '../../../../src/model/restore/preflight-checks.ts';
 import { PLAIN } from '../../../../src/resources/tls-mode.ts';
 import { formed } from '../../../support/member-view-fixture.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
@@ -45,6 +46,13 @@ describe('a StatefulSet that is deleted during a restore', () => {
         }
       }
     }
+  });
+
+  it('is not reported as a scale-down', () => {
+    const objectionIn = ({ observed }: AnObservedCluster) =>
+      checkStatefulSet(clusterStateForRestore(observed));
+    assert.equal(objectionIn(served), undefined);
+    assert.match(objectionIn(served.withoutSet())?.message ?? '', /^The StatefulSet demo does not exist/);
   });
 
   it('keeps TLS and a custom image', () => {
