@@ -42,10 +42,14 @@ export function isAuthPaused(observed: ObservedCluster): boolean {
 export function mayAuthBeOn(observed: ObservedCluster): boolean {
   const { statefulSet } = observed;
   const last = lastAuthCondition(observed);
-  if (statefulSet === undefined || statefulSet.tls.client === 'plain') {
+  const isFormed = formationOf(observed) === 'Formed';
+  if (statefulSet === undefined) {
+    return isFormed && isAuthAnnounced(observed);
+  }
+  if (statefulSet.tls.client === 'plain') {
     return false;
   }
-  return last === undefined ? formationOf(observed) === 'Formed' : last.reason !== OFF;
+  return last === undefined ? isFormed : last.reason !== OFF;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { RequeueAt, WorkResult } from '../../adapters/controller-runtime/qu
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import { clusterIdOf } from '../../cluster/members/cluster-formation-state.ts';
 import { quorumStartupDeadlineMs } from '../../cluster/members/detect-quorum-loss.ts';
+import { outageDeadlineMs } from '../../cluster/members/find-unhealthy-members.ts';
 import { readinessDoubtedUntilMs } from '../../cluster/members/member-health.ts';
 import { withNodeFacts } from '../../cluster/members/member-nodes.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
@@ -172,6 +173,9 @@ function requeueForUnwatchedChanges(
     requeueAt(readinessDoubtedUntilMs(observed, pod));
   }
   requeueAt(quorumStartupDeadlineMs(observed));
+  // A lasting outage can change the TLS mode.
+  const outageMs = outageDeadlineMs(observed) ?? 0;
+  requeueAt(outageMs > observed.nowMs ? outageMs : undefined);
   requeueAt(size.againAtMs);
   requeueAt('againAtMs' in rollout ? rollout.againAtMs : undefined);
   requeueAt(strandedMembers(observed).length > 0 ? observed.nowMs + NODE_POLL_MS : undefined);

@@ -1,11 +1,12 @@
 /** Enables and disables TLS. The operator gives clients time to switch. */
 import assert from 'node:assert/strict';
 import { TLS_ANNOTATION } from '../../../src/resources/tls-mode.ts';
+import { keysOf, put } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { assertInvariants, assertMembers } from '../support/oracle.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { seconds } from '../support/seconds.ts';
-import { TLS } from '../support/security-mode.ts';
+import { TLS, withAuth } from '../support/security-mode.ts';
 import { applyCluster } from '../support/test-cluster.ts';
 import { untilReason } from '../support/wait-for-condition.ts';
 import { startWriter } from '../support/writer.ts';
@@ -64,5 +65,26 @@ e2eTest(
       await assertMembers(cluster);
       assert.equal(cluster.status().clusterID, clusterID);
     }
+  },
+);
+
+e2eTest(
+  'TLS and authentication are disabled although the StatefulSet was deleted during a pause',
+  { minutes: 20 },
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: withAuth('demo') } });
+    await cluster.untilSettled({ size: 3 });
+    const { view, kubectl } = cluster.space;
+    await put(cluster, 'shop/kept', 'yes');
+
+    await cluster.edit({ pause: true, security: { tls: { enabled: false }, auth: { enabled: false } } });
+    await kubectl.must(['delete', 'statefulset', 'demo', '--cascade=foreground'], { timeoutMs: 200_000 });
+    await view.until('all Pods are deleted', () => cluster.pods().length === 0);
+    await cluster.edit({ pause: false });
+
+    await untilReason(cluster, 'AuthReady', 'AuthDisabled', SWITCH_MS_MAX);
+    await untilReason(cluster, 'TLSReady', 'PlainText', SWITCH_MS_MAX);
+    await cluster.untilSettled({ size: 3 });
+    assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes' });
   },
 );

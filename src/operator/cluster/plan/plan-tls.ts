@@ -55,10 +55,11 @@ const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
  */
 export function planTls(view: TlsView): TlsPlan {
   const plan = planStep(view);
-  if (view.listedInOutage === undefined || view.template === null || plan.mode.peer === 'plain') {
+  if (view.listedInOutage === undefined || view.template === null) {
     return plan;
   }
-  return { ...plan, mode: { ...plan.mode, peer: view.listedInOutage === 'https' ? 'tls' : 'prepared' } };
+  const withoutTls = plan.mode.peer === 'plain' ? 'plain' : 'prepared';
+  return { ...plan, mode: { ...plan.mode, peer: view.listedInOutage === 'https' ? 'tls' : withoutTls } };
 }
 
 function planStep(view: TlsView): TlsPlan {
@@ -77,8 +78,7 @@ function planStep(view: TlsView): TlsPlan {
 
 export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined): TlsView {
   const { pods, cluster, nowMs } = observed;
-  // The Pods outlive a StatefulSet that is re-created.
-  const template = isBeforeFirstStart(observed) ? null : ((workloadOf(observed) ?? pods[0])?.tls ?? null);
+  const template = isBeforeFirstStart(observed) ? null : currentModeOf(observed);
   return {
     security: cluster.spec.security,
     template,
@@ -94,9 +94,19 @@ export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined
   };
 }
 
+/** The Pods outlive a StatefulSet that is re-created. Without either, the agents still need TLS to authenticate. */
+function currentModeOf(observed: ObservedCluster): TlsMode | null {
+  const goal = tlsGoalOf(observed.cluster.spec.security);
+  const assumed: TlsMode | null =
+    goal.client === 'plain' && mayAuthBeOn(observed) ? { ...goal, client: 'optional' } : null;
+  return (workloadOf(observed) ?? observed.pods[0])?.tls ?? assumed;
+}
+
 /** Returns the scheme of most voters. A single voter needs no connection, so its scheme does not matter. */
 function listedSchemeOf(observed: ObservedCluster): Scheme | undefined {
-  const voters = membershipOf(observed).members.filter(mayVote);
+  const { members, source } = membershipOf(observed);
+  // The status has the URLs that the Pods listen on, which can differ from the member list.
+  const voters = source === 'status' ? [] : members.filter(mayVote);
   const needed = Math.max(quorumOf(voters.length), 2);
   return SCHEMES.find(
     (scheme) => voters.filter(({ peerURL }) => peerURL.startsWith(`${scheme}:`)).length >= needed,

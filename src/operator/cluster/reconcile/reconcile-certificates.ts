@@ -4,7 +4,6 @@ import type { RequeueAt } from '../../../adapters/controller-runtime/queue/work-
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { certificateUsersOf } from '../../../cluster/desired-leaves.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
-import { outageDeadlineMs } from '../../../cluster/members/find-unhealthy-members.ts';
 import { freshStatus, lastStatus } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
@@ -73,9 +72,6 @@ export async function reconcileClusterCertificates(
   await deps.identities.setAuthority(reconciled);
   deps.requeueAt(reconciled.againAtMs);
   deps.requeueAt(tls.isForClients ? clientSwitchDeadlineMs(observed) : undefined);
-  // A lasting outage can change the TLS mode.
-  const outageMs = outageDeadlineMs(observed) ?? 0;
-  deps.requeueAt(outageMs > observed.nowMs ? outageMs : undefined);
 
   const { expiries, problem } = reconciled;
   return { result: { problem, rotation: rotationOf(observed, reconciled), expiries }, available: reconciled };

@@ -7,9 +7,9 @@ import { type Obstacles, planCluster } from '../../../../src/operator/cluster/pl
 import { withSpec } from '../../../../src/operator/cluster/plan/configuration.ts';
 import { volumeCheckSubjectOf } from '../../../../src/operator/cluster/plan/plan-volume-replacement.ts';
 import type { ObservedCluster } from '../../../../src/resources/read/observed-cluster.ts';
-import type { TlsMode } from '../../../../src/resources/tls-mode.ts';
+import { PLAIN, type TlsMode } from '../../../../src/resources/tls-mode.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
-import { version } from '../../../support/observed-objects-fixture.ts';
+import { aRow, version } from '../../../support/observed-objects-fixture.ts';
 
 const HUGE = { requests: { cpu: '5000' } };
 const INTERMEDIATE = { client: 'both', peer: 'prepared' } as const;
@@ -167,6 +167,32 @@ describe('a switch to TLS', () => {
       assert.deepEqual(restarted(1, from).later(60_000).plan.tls.mode, to);
     });
   }
+
+  it('returns to the listed peer URLs if a re-created StatefulSet has skipped the steps to plain text', () => {
+    const deleted = anObservedCluster().withTls(ON).withSpec({ security: {} }).withoutSet().withoutPods();
+    const cut = [0, 1, 2]
+      .reduce((cluster, ordinal) => cluster.pod(ordinal).gated(ordinal, 'QuorumLost'), deleted.applied())
+      .listing(...[0, 1, 2].map((ordinal) => ({ ...aRow(ordinal), peerUrl: 'https://member:2380' })))
+      .written()
+      .later(60_000);
+    assert.equal(cut.observed.statefulSet?.tls.peer, 'plain');
+    assert.equal(cut.plan.tls.mode.peer, 'tls');
+
+    // The status has the URLs of the Pods, not those of the member list.
+    assert.equal(cut.applied().withoutPods().plan.tls.mode.peer, 'tls');
+  });
+
+  it('keeps client TLS in a re-created StatefulSet until authentication has been disabled', () => {
+    const secure = anObservedCluster()
+      .withTls(ON)
+      .withSpec({ security: { tls: {} } });
+    const deleted = (cluster: AnObservedCluster) =>
+      cluster.withSpec({ security: {} }).withoutSet().withoutPods().written();
+    const withAuth = deleted(secure.withSpec({ security: { tls: {}, auth: { enabled: true } } }).written());
+    assert.equal(withAuth.condition('AuthReady'), 'False AuthUnderWay');
+    assert.equal(withAuth.plan.tls.mode.client, 'optional');
+    assert.equal(deleted(secure.withTls(PLAIN).written()).plan.tls.mode.client, 'plain');
+  });
 
   it('holds back nothing else if its certificates are not available', () => {
     const obstacle = { reason: 'SecretMissing', message: 'No.' } as const;
