@@ -58,7 +58,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   ),
   shard(
     'e2e-security',
-    30,
+    40,
     'TLS, CA rotation, cert-manager, authentication and tokens',
     e2e(
       AUTH,

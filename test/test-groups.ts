@@ -144,7 +144,7 @@ export const GATE: readonly TestGroup[] = [
   {
     name: 'kubernetes',
     description: 'gate: integration tests, and the main e2e tests with TLS and authentication',
-    budgetMinutes: 30,
+    budgetMinutes: 35,
     steps: [
       { suite: 'integration', except: ['release'] },
       ...['v1.22.4', 'v1.25.3', 'v1.29.4'].map(onApiServer),
@@ -296,11 +296,12 @@ const FORMER_NAMES: Readonly<Record<string, readonly string[]>> = {
     'e2e-chart-faults-helm-3',
     'e2e-chart-gitops',
     'e2e-bitnami',
+    'e2e-renewed-ca',
   ],
-  'e2e-platform': ['e2e-outages', 'e2e-applications'],
+  'e2e-platform': ['e2e-outages', 'e2e-applications', 'e2e-incidents'],
   'e2e-upgrades': ['e2e-maintenance', 'e2e-migration-faults'],
   'on-call': ['on-call-operator'],
-  campaign: ['e2e-overlaps'],
+  campaign: ['e2e-overlaps', 'e2e-chart-overlaps'],
 };
 
 /** Returns the group with this name, or the shards that have taken over the tests of a former one. */

@@ -80,7 +80,8 @@ describe('test/test-groups.ts', () => {
     const names = `etcd-3.5 etcd-3.7 slow minio random restore-simulation migration-simulation chart-simulation
       kubernetes-newest kubernetes-1.29 e2e-data e2e-restores e2e-restore-kills e2e-migration-kills e2e-migration-faults
       e2e-imports e2e-configuration e2e-chart-faults e2e-chart-helm-3 e2e-chart-faults-helm-3 e2e-chart-gitops e2e-bitnami
-      e2e-applications e2e-site-loss e2e-damage e2e-loads e2e-overlaps e2e-outages e2e-maintenance e2e-plain on-call-operator`;
+      e2e-applications e2e-site-loss e2e-damage e2e-loads e2e-overlaps e2e-outages e2e-maintenance e2e-plain on-call-operator
+      e2e-histories e2e-renewed-ca e2e-chart-overlaps e2e-incidents`;
     assert.deepEqual(
       names.split(/\s+/).filter((name) => groupsNamed(name).length === 0),
       [],
