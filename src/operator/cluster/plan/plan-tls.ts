@@ -2,7 +2,7 @@
 
 import type { SecuritySpec } from '../../../api/types/security-spec.ts';
 import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
-import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
+import { isBeforeFirstStart, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { isSettled, outageDeadlineMs } from '../../../cluster/members/find-unhealthy-members.ts';
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { quorumOf } from '../../../model/member.ts';
@@ -79,16 +79,18 @@ function planStep(view: TlsView): TlsPlan {
 export function tlsViewOf(observed: ObservedCluster, served: TlsMode | undefined): TlsView {
   const { pods, cluster, nowMs } = observed;
   const template = isBeforeFirstStart(observed) ? null : currentModeOf(observed);
+  const isOutage = nowMs >= (outageDeadlineMs(observed) ?? Number.POSITIVE_INFINITY);
+  // Plain peers can join a source that uses auto-TLS, whose members are listed with https.
+  const mayMixSchemes =
+    template?.peer === 'plain' &&
+    (cluster.spec.migration?.peerAutoTLS === true || migrationOfCluster(observed) !== undefined);
   return {
     security: cluster.spec.security,
     template,
     isSettled: isSettled(observed),
     // Without a record, the Pods that an unfinished step has not reached yet show the previous mode.
     served: served ?? pods.find(({ tls }) => template !== null && !isSameMode(tls, template))?.tls,
-    listedInOutage:
-      nowMs >= (outageDeadlineMs(observed) ?? Number.POSITIVE_INFINITY)
-        ? listedSchemeOf(observed)
-        : undefined,
+    listedInOutage: isOutage && !mayMixSchemes ? listedSchemeOf(observed) : undefined,
     haveClientsHadTime: nowMs >= clientSwitchDeadlineMs(observed),
     mayAuthBeOn: mayAuthBeOn(observed),
   };

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterStateForRestore } from '../../../../src/cluster/cluster-state-for-restore.ts';
 import { ordinalsOf } from '../../../../src/model/member-names-and-urls.ts';
+import { newMigrationRecord } from '../../../../src/model/migration/migration-record.ts';
 import { checkPause, checkReplacements } from '../../../../src/model/restore/preflight-checks.ts';
 import { type Obstacles, planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
 import { withSpec } from '../../../../src/operator/cluster/plan/configuration.ts';
@@ -180,6 +181,32 @@ describe('a switch to TLS', () => {
 
     // The status has the URLs of the Pods, not those of the member list.
     assert.equal(cut.applied().withoutPods().plan.tls.mode.peer, 'tls');
+  });
+
+  it('does not follow the peer URLs of a migration source that uses auto-TLS', () => {
+    const endpoints = ['http://old:2379'];
+    const base = anObservedCluster()
+      .withSpec({ migration: { endpoints, peerAutoTLS: true } })
+      .served();
+    const source = [0, 1, 2].map((n) => ({
+      ...aRow(n),
+      id: `b${n}`,
+      name: `old-${n}`,
+      peerUrl: `https://old-${n}:2380`,
+    }));
+    for (const state of ['BackingUp', 'Joining', 'Paused']) {
+      const migration = {
+        ...newMigrationRecord(endpoints, 1, '2026-01-01T00:00:00Z'),
+        state,
+        members: source,
+      };
+      const waiting = [0, 1, 2]
+        .reduce((cluster, ordinal) => cluster.gated(ordinal, 'QuorumLost'), base)
+        .withRecord({ ...base.observed.record, migration } as never)
+        .listing(...source)
+        .written();
+      assert.equal(waiting.later(60_000).plan.tls.mode.peer, 'plain');
+    }
   });
 
   it('keeps client TLS in a re-created StatefulSet until authentication has been disabled', () => {
