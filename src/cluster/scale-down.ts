@@ -63,6 +63,28 @@ export function planReturn(observed: ObservedCluster, replicas: number): SizePla
 }
 
 /**
+ * Lets stopping voters leave before a scale-up, if the others have no quorum without them. At the larger size, their
+ * preStop hooks would keep them in the member list, and writes would fail until their new Pods have started.
+ */
+export function planScaleUp(observed: ObservedCluster, current: number, desired: number): SizePlan {
+  const { nowMs, pods, statefulSet } = observed;
+  const needed = missingVoters(membershipOf(observed).members.filter(mayVote), ordinalsOf(current));
+  // Until the StatefulSet controller has observed the smaller size, it may delete a Pod at any time.
+  const mayBeDeleted = statefulSet?.updateRevision === null;
+  const stopping = pods.filter(
+    ({ name, endsByMs }) =>
+      needed?.names.includes(name) && (endsByMs === undefined ? mayBeDeleted : endsByMs > nowMs),
+  );
+  if (stopping.length === 0 || !isAnyMemberServing(observed, mayServe)) {
+    return { replicas: desired };
+  }
+
+  const message = `Waiting for ${stopping.map(({ name }) => name).join(', ')} to leave before scaling from ${current} to ${desired}, because a restart would interrupt the quorum.`;
+  const againAtMs = stopping.find(({ deleting }) => deleting)?.endsByMs;
+  return { ...blocked(current, 'MembersBusy', message), ...(againAtMs && { againAtMs }) };
+}
+
+/**
  * Scales down to a quorum of the listed voters first, and continues from there. If a member that would remain in that
  * step is unhealthy, all departing members leave at once, provided that a quorum exists so that their preStop hooks can
  * remove them.

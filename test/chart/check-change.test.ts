@@ -28,6 +28,11 @@ const UNINSTALLED = release(THREE.withoutPods().withoutSet().withClaims(0, 1, 2)
 });
 const NO_VOLUMES = { ...UNINSTALLED, claims: [] };
 const GROWING = ONE.set({ replicas: 5 }).starting(1, 2, 3, 4);
+const LEAVING = release(
+  anObservedCluster(2)
+    .set({ replicas: 1 })
+    .pod(1, { deleting: true, endsByMs: ONE.observed.nowMs + 1_000 }),
+);
 const RESTART = { templateDigest: 'other' };
 const TLS = { security: 'tls-generated' } as const;
 const INHERITED = { claimDigest: 'inherited', valuesClaimDigest: 'claim' };
@@ -130,6 +135,8 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
     release(THREE.withUnreachableAgents(1).pod(1, { ready: false, nodeName: 'lost' })),
     /^wait.*demo-1 would stay in the member list/,
   ],
+  ['a scale-up while one of two voters is leaving', {}, LEAVING, /^risk.*demo-1 to leave.*skipHealthChecks/],
+  ['that scale-up with skipHealthChecks', SKIP, LEAVING],
   ['a scale-down with a restart', RESTART, release(FIVE, 5), /^scale 3/],
   ['a scale-down while a remaining member is down', {}, down(5, 1), /^wait.*demo-1 .*skipHealthChecks/],
   ['the same with skipHealthChecks', SKIP, down(5, 1)],

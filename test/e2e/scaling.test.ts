@@ -155,3 +155,34 @@ e2eTest(
     await writer.finish();
   },
 );
+
+e2eTest(
+  'F46: a scale-down to 1 keeps the quorum if it is reverted while one of two voters is stopping',
+  { minutes: 8 },
+  async (testbed) => {
+    const podTemplate = { terminationGracePeriodSeconds: 90 };
+    const cluster = await applyCluster(testbed, { spec: { size: 3, podTemplate } });
+    await cluster.untilSettled({ size: 3 });
+    const writer = await startWriter(cluster);
+    const { view } = cluster.space;
+    const memberId = () => cluster.status().members?.find(({ name }) => name === 'demo-1')?.id;
+    const first = memberId();
+
+    // The preStop hook reads the size only after the operator has seen the revert.
+    await signalContainer(cluster, 'demo-1', 'agent', 'SIGSTOP');
+    await cluster.edit({ size: 1 });
+    await view.until('demo-1 is being deleted', () => view.pod('demo-1')?.deleting === true);
+    await cluster.edit({ size: 3 });
+    await view.until(
+      'the revert is observed',
+      () => cluster.status().observedGeneration === cluster.object().metadata.generation,
+    );
+    await signalContainer(cluster, 'demo-1', 'agent', 'SIGCONT');
+
+    await cluster.untilSettled({ size: 3 });
+    await writer.finish();
+    const outages = view.events().filter(({ reason }) => reason === 'QuorumLost');
+    assert.deepEqual(outages, [], 'Events that report an outage');
+    assert.notEqual(memberId(), first, 'demo-1 has left and joined again');
+  },
+);

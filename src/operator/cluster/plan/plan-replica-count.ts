@@ -2,7 +2,7 @@ import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import type { SizePlan } from '../../../cluster/scale-down.ts';
-import { blocked, planReturn, planScaleDown } from '../../../cluster/scale-down.ts';
+import { blocked, planReturn, planScaleDown, planScaleUp } from '../../../cluster/scale-down.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../../model/etcd-version.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
@@ -14,6 +14,7 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
  * - No single step below a quorum of the listed voters. If the preStop hooks fail to remove their members, the
  *   remaining members must be able to remove them.
  * - A voter that was not removed gets its Pod back if the quorum needs its vote.
+ * - No scale-up while a voter that the quorum needs is leaving.
  * - No scale-down that would complete a reverted upgrade, by removing the last members of the older version.
  * - After hibernation, all members start again before a smaller size takes effect.
  * - Until the user has decided what to do with old data, every volume has a Pod that reports its contents.
@@ -40,7 +41,7 @@ export function planReplicaCount(observed: ObservedCluster, version: EtcdVersion
   }
 
   if (desired > current) {
-    return { replicas: desired };
+    return planScaleUp(observed, current, desired);
   }
 
   const remaining = observed.pods.filter(({ ordinal }) => ordinal < desired);

@@ -34,6 +34,10 @@ function servingFor(...timesMs: readonly number[]): AnObservedCluster {
   );
 }
 
+/** A scale-down to 1 has been reverted in its last step, in which the quorum needs both voters. */
+const REVERTED = anObservedCluster(2).set({ replicas: 1 }).withSpec({ size: 3 });
+const STOPPING = REVERTED.pod(1, { deleting: true, endsByMs: NOW_MS + 1_000 });
+
 export const CASES: readonly Case[] = [
   ['creates a new cluster at its desired size', aNewCluster(3), '3'],
   ['uses the default if the spec has no size', sizeless(aNewCluster(1)), '3'],
@@ -114,6 +118,26 @@ export const CASES: readonly Case[] = [
     anObservedCluster(5).set({ replicas: 3 }).pod(4, { deleting: true }).withSpec({ size: 7 }),
     '7',
   ],
+  [
+    'lets a stopping voter that the quorum needs leave before a scale-up',
+    STOPPING,
+    '1 MembersBusy: demo-1 to leave … from 1 to 3',
+  ],
+  [
+    'also waits if the StatefulSet controller may be deleting the Pod of that voter',
+    REVERTED.set({ updateRevision: null }),
+    '1 MembersBusy: demo-1 to leave',
+  ],
+  ['scales up after that voter has left', STOPPING.listing(aRow(0)), '3'],
+  ['scales up if the Pod of that voter was not deleted', REVERTED, '3'],
+  ['scales up if the Pod of that voter is gone', REVERTED.set({ updateRevision: null }).withoutPod(1), '3'],
+  ['scales up after the grace period of that voter', STOPPING.pod(1, { endsByMs: NOW_MS }), '3'],
+  [
+    'scales up if that voter has no quorum to leave with',
+    STOPPING.gated(0, 'QuorumLost').gated(1, 'QuorumLost'),
+    '3',
+  ],
+  ['hibernates while that voter stops', STOPPING.withSpec({ size: 0 }), '0'],
   // A scale-down is held while a remaining member is unhealthy …
   [
     'holds a scale-down while a remaining voter is down',
