@@ -5,7 +5,7 @@ import { parseDurationMs } from '../api/parse-duration.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayVote, membershipOf } from '../cluster/members/last-known-member-list.ts';
 import { agentReportsServing, freshStatus, wouldNodeLossShow } from '../cluster/members/member-health.ts';
-import { planReturn, planScaleDown, planScaleUp } from '../cluster/scale-down.ts';
+import { planReturn, planScaleDown } from '../cluster/scale-down.ts';
 import { checkVersionChange } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
 import { isSupported, parseEtcdVersion } from '../model/etcd-version.ts';
@@ -54,7 +54,6 @@ export function checkChange(
   return message === undefined
     ? (awaitDeparture(config, release) ??
         checkScaleDown(config, release) ??
-        checkScaleUp(config, release) ??
         checkSecurityOrder(config, release) ??
         checkDisabling(config, release) ??
         checkRestart(config, release))
@@ -237,18 +236,6 @@ function checkScaleDown(config: ChartConfig, release: ReleaseFacts): ChangeObjec
     changesTemplate(config, release)
     ? { kind: 'scale', replicas, message: blocked?.message ?? `Scaling down to ${size} first.` }
     : undefined;
-}
-
-function checkScaleUp(
-  { size, skipsHealthChecks }: ChartConfig,
-  release: ReleaseFacts,
-): ChangeObjection | undefined {
-  const current = release.statefulSet?.replicas ?? 0;
-  if (current === 0 || size <= current || skipsHealthChecks) {
-    return undefined;
-  }
-  const { blocked } = planScaleUp(release, current, size);
-  return blocked && { kind: 'risk', message: `${blocked.message} ${TO_SKIP_CHECKS}` };
 }
 
 /** Restored data has the password of its backup, and only an agent with a certificate can replace that password. */

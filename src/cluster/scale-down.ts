@@ -8,6 +8,7 @@ import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cl
 import { formatHealthGaps, hasQuorum, healthGapAt } from './members/find-unhealthy-members.ts';
 import { type ListedMember, mayVote, membershipOf } from './members/last-known-member-list.ts';
 import {
+  agentReportsServing,
   freshStatus,
   isAnyMemberServing,
   isHealthyVoter,
@@ -65,6 +66,9 @@ export function planReturn(observed: ObservedCluster, replicas: number): SizePla
 /**
  * Lets stopping voters leave before a scale-up, if the others have no quorum without them. At the larger size, their
  * preStop hooks would keep them in the member list, and writes would fail until their new Pods have started.
+ *
+ * The etcd chart must not wait. Its scale-down ends only after these voters have left, so a revert finds them only if
+ * they cannot leave, and Kubernetes may delete their volumes together with their Pods.
  */
 export function planScaleUp(observed: ObservedCluster, current: number, desired: number): SizePlan {
   const { nowMs, pods, statefulSet } = observed;
@@ -75,7 +79,9 @@ export function planScaleUp(observed: ObservedCluster, current: number, desired:
     ({ name, endsByMs }) =>
       needed?.names.includes(name) && (endsByMs === undefined ? mayBeDeleted : endsByMs > nowMs),
   );
-  if (stopping.length === 0 || !isAnyMemberServing(observed, mayServe)) {
+  const serving = pods.filter((pod) => mayServe(observed, pod) || agentReportsServing(observed, pod));
+  const canLeave = serving.filter(({ ordinal }) => ordinal < current).length === current;
+  if (stopping.length === 0 || !canLeave) {
     return { replicas: desired };
   }
 

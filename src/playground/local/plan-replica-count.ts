@@ -1,4 +1,4 @@
-/** Decides how many Pods a local cluster has while it scales to the desired size, by the operator's rules. */
+/** Decides how many Pods a local cluster has while it scales. A scale-down follows the rules of the operator. */
 
 import { mayVote, membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { planReturn, planScaleDown, type SizePlan } from '../../cluster/scale-down.ts';

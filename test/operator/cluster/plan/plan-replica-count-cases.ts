@@ -36,7 +36,7 @@ function servingFor(...timesMs: readonly number[]): AnObservedCluster {
 
 /** A scale-down to 1 has been reverted in its last step, in which the quorum needs both voters. */
 const REVERTED = anObservedCluster(2).set({ replicas: 1 }).withSpec({ size: 3 });
-const STOPPING = REVERTED.pod(1, { deleting: true, endsByMs: NOW_MS + 1_000 });
+export const STOPPING = REVERTED.pod(1, { deleting: true, endsByMs: NOW_MS + 1_000 });
 
 export const CASES: readonly Case[] = [
   ['creates a new cluster at its desired size', aNewCluster(3), '3'],
@@ -137,6 +137,16 @@ export const CASES: readonly Case[] = [
     STOPPING.gated(0, 'QuorumLost').gated(1, 'QuorumLost'),
     '3',
   ],
+  [
+    'scales up if stopping voters cannot leave, because a remaining member is down',
+    anObservedCluster(3)
+      .set({ replicas: 1 })
+      .gated(0, 'EtcdStarting')
+      .pod(1, { deleting: true, endsByMs: NOW_MS + 1_000 })
+      .pod(2, { deleting: true, endsByMs: NOW_MS + 1_000 }),
+    '3',
+  ],
+  ['scales up if the Pod of the remaining member is missing', STOPPING.withoutPod(0), '3'],
   ['hibernates while that voter stops', STOPPING.withSpec({ size: 0 }), '0'],
   // A scale-down is held while a remaining member is unhealthy …
   [

@@ -6,7 +6,7 @@ import fc from '../../../support/fast-check.ts';
 import { version } from '../../../support/observed-objects-fixture.ts';
 import { assertFacts } from '../message-facts.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
-import { CASES } from './plan-replica-count-cases.ts';
+import { CASES, STOPPING } from './plan-replica-count-cases.ts';
 import { LIFECYCLE_CASES } from './plan-replica-count-lifecycle-cases.ts';
 
 const aVersion = fc.constantFrom(version('3.5.35'), version('3.6.16'));
@@ -21,6 +21,10 @@ describe('the replica count', () => {
       assert.match(blocked?.message ?? '.', /\.$/);
     });
   }
+
+  it('is planned again when the grace period of an awaited voter ends', () => {
+    assert.equal(STOPPING.plan.size.againAtMs, STOPPING.observed.pods[1]?.endsByMs);
+  });
 
   it('never drops below a healthy majority of the members that could still vote', () => {
     fc.assert(
