@@ -21,6 +21,17 @@ describe('the real API server', () => {
     assert.equal(valueAt(body, 'metadata.name'), 'kept');
   });
 
+  it('keeps serving if the signal of its start aborts later', { timeout: START_TIMEOUT_MS }, async () => {
+    const starting = new AbortController();
+    await using server = await startRealApiServer(starting.signal);
+    await using client = createRealApiClient(server);
+
+    starting.abort();
+
+    const { status } = await client.send('POST', NAMESPACES, { metadata: { name: 'later' } });
+    assert.equal(status, 201);
+  });
+
   it('reports the missing program and its expected path', async () => {
     const environment = { XDG_CACHE_HOME: '/nowhere' };
     await assert.rejects(startRealApiServer(AbortSignal.timeout(START_TIMEOUT_MS), environment), {

@@ -2,6 +2,7 @@
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { addAbortListener } from 'node:events';
 import { access, constants, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -70,7 +71,7 @@ type Folder = {
 /**
  * Starts etcd and the API server, and waits until the API server is ready. Rejects with instructions if the program is
  * missing, and with the end of the log if the server exits first. `await using` stops both processes and removes their
- * files; neither outlives this process.
+ * files; neither outlives this process. `signal` cancels only the start.
  *
  * Pods need no ServiceAccount here, because no controller creates one.
  */
@@ -84,13 +85,16 @@ export async function startRealApiServer(
   const addresses = undo.use(await claimLoopbackAddresses());
   const folder = await createFolder(undo, options.accounts ?? []);
   const address = addresses.of(0);
+  // etcd is killed when its signal aborts, so an abort must not reach it after the start.
+  const starting = new AbortController();
+  using _forwarding = addAbortListener(signal, () => starting.abort(signal.reason));
   const etcd = undo.use(
     await startEtcd({
       version: DEFAULT_ETCD_VERSION,
       address,
       dataDirectory: join(folder.path, 'etcd'),
       extraConfig: { 'unsafe-no-fsync': true },
-      signal,
+      signal: starting.signal,
     }),
   );
   const flags = [
