@@ -1,12 +1,17 @@
 /** F6, F34, F44, F57, F58 with members that reach each other by DNS name instead of by address, as on Kubernetes. */
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
+import { promisify } from 'node:util';
+import { PORTS, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
+import { installedEtcd } from '../support/installed-etcd.ts';
+import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
-import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { type Scenario, type ScenarioOptions, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants, countCalls, freshStarts } from './support/cluster-invariants.ts';
-import { NAME_SERVER_ADDRESS, runInDnsNamespace } from './support/dns-namespace.ts';
+import { NAME_SERVER_ADDRESS, runInDnsNamespace, withOwnNameServer } from './support/dns-namespace.ts';
 import { hasFields } from './support/journal.ts';
 import { NO_NAMESPACES } from './support/linux-namespaces.ts';
 import { moveLeaderTo } from './support/move-leader.ts';
@@ -99,6 +104,35 @@ if (NAME_SERVER_ADDRESS === undefined) {
     await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED });
   });
 
+  for (const [action, stopLeader] of [
+    ['restarts', (scenario: Scenario) => scenario.local().deletePod(3)],
+    ['leaves', (scenario: Scenario) => scenario.local().scale(3)],
+  ] as const) {
+    test(`F57: every member renews leases after a leader ${action} while one DNS cache has an old address`, async (t) => {
+      const addresses = await claimLoopbackAddresses();
+      t.after(() => addresses[Symbol.asyncDispose]());
+      const cache = await startNameServer(t, { address: addresses.of(9), port: 53 });
+      const { scenario } = await startNamedCluster(t, 4, undefined, withOwnNameServer(t, 2, addresses.of(9)));
+      cache.publish(scenario, trueAddresses(scenario, ALL));
+      await waitUntilHealthy(scenario, 4);
+      await moveLeaderTo(scenario, 3);
+
+      cache.publish(scenario, { ...trueAddresses(scenario, ALL), 0: addresses.of(10) });
+      await scenario.local().deletePod(0);
+      await waitUntilHealthy(scenario, 4);
+      // The first request also replaces the address that the agent itself has cached.
+      const reach = `http://${trueAddresses(scenario, [2])[2]}:${PORTS.agent}/reach?ordinal=0`;
+      await (await fetch(reach)).text();
+
+      const from = scenario.journal.lines.length;
+      await stopLeader(scenario);
+      await scenario.journal.waitForLine(3, { membershipCall: 'MoveLeader' }, from);
+      for (const ordinal of [0, 1, 2]) {
+        assert.match(await renewLeaseThrough(scenario, ordinal), /keepalived/);
+      }
+    });
+  }
+
   test('F57: a member whose name temporarily resolves to another member recovers when DNS is correct again', async (t) => {
     const { scenario, dns } = await startNamedCluster(t, 3);
     const before = idsByName(await waitUntilHealthy(scenario, 3));
@@ -138,10 +172,24 @@ async function startNamedCluster(
   t: TestContext,
   size: number,
   version = '3.6.16',
+  options: Partial<ScenarioOptions> = {},
 ): Promise<{ readonly scenario: Scenario; readonly dns: NameServer }> {
   const dns = await startNameServer(t, { address: NAME_SERVER_ADDRESS ?? '', port: 53 });
   const agentEnv = { ...dns.agentEnv, QUORATE_HOST_TEMPLATE: '{fqdn}' };
-  const scenario = await startCluster(t, { size, version, agentEnv });
+  const scenario = await startCluster(t, { ...options, size, version, agentEnv });
   dns.publish(scenario, trueAddresses(scenario, ALL));
   return { scenario, dns };
+}
+
+/** A follower forwards the renewal to the leader's peer URL, instead of sending it over its raft connection. */
+async function renewLeaseThrough(scenario: Scenario, ordinal: number): Promise<string> {
+  const { signal } = scenario.t;
+  const etcdctl = join(dirname(await installedEtcd(scenario.version, signal)), 'etcdctl');
+  const lease = async (...args: string[]) => {
+    const endpoint = `--endpoints=${scenario.clientUrl(ordinal)}`;
+    return (await promisify(execFile)(etcdctl, [endpoint, 'lease', ...args], { signal, timeout: 30_000 }))
+      .stdout;
+  };
+  const [, id = ''] = (await lease('grant', '60')).split(' ');
+  return lease('keep-alive', '--once', id);
 }

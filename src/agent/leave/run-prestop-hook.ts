@@ -39,8 +39,8 @@ export type LeaveDeps = VotersSurveyDeps & {
   readonly recordRemoval: (memberId: EtcdId) => Promise<void>;
   /** Returns the migration in progress. A deletion can remove the record and the permission to read it at any time. */
   readonly lastMigration?: () => MigrationRecord | undefined;
-  /** Called with the first view that has a member list. Returns whether it has waited for the other members. */
-  readonly waitForPeers?: (view: LeaveView, signal: AbortSignal) => Promise<boolean>;
+  /** Called with the first view that has a member list. See `waitForPeerLinks`. */
+  readonly waitForPeers?: (view: LeaveView, signal: AbortSignal) => Promise<readonly number[] | undefined>;
   /** Called with each answer of the Kubernetes API, before the hook acts on it. */
   readonly onIntent?: (intent: LeaveView['intent']) => void;
   /** The Pod's termination grace period. */
@@ -129,16 +129,23 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
 
 /** The state that one call of the hook keeps between observations. */
 type HookState = LeaveRequests &
-  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting'> & {
+  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting' | 'reachableOrdinals'> & {
     readonly hasCheckedPeers?: boolean;
   };
 
 function stateAfter(
   state: HookState,
-  { calledAtMs, intent, voters, isNamespaceDeleting }: LeaveView,
+  { calledAtMs, intent, voters, isNamespaceDeleting, reachableOrdinals }: LeaveView,
 ): HookState {
   const hasCheckedPeers = state.hasCheckedPeers || (intent.known && voters.kind === 'linearizable');
-  return { ...state, calledAtMs, intent, hasCheckedPeers, isNamespaceDeleting: isNamespaceDeleting === true };
+  return {
+    ...state,
+    calledAtMs,
+    intent,
+    hasCheckedPeers,
+    reachableOrdinals,
+    isNamespaceDeleting: isNamespaceDeleting === true,
+  };
 }
 
 async function observeWhenPeersConnect(
@@ -148,11 +155,13 @@ async function observeWhenPeersConnect(
 ): Promise<{ readonly view: LeaveView; readonly askedAtMs: number }> {
   const askedAtMs = deps.clock.nowMs();
   const view = await buildLeaveView(deps, state, signal);
-  const hasWaited = !state.hasCheckedPeers && (await deps.waitForPeers?.(view, signal));
+  const reachableOrdinals = state.hasCheckedPeers ? undefined : await deps.waitForPeers?.(view, signal);
+  if (reachableOrdinals === undefined) {
+    return { view, askedAtMs };
+  }
   // The search for a new leader counts from the end of the wait.
-  return hasWaited
-    ? observeWhenPeersConnect(deps, { ...stateAfter(state, view), calledAtMs: deps.clock.nowMs() }, signal)
-    : { view, askedAtMs };
+  const next = { ...stateAfter(state, view), reachableOrdinals, calledAtMs: deps.clock.nowMs() };
+  return observeWhenPeersConnect(deps, next, signal);
 }
 
 const NOT_QUERIED = unknown('the Kubernetes API was not queried');

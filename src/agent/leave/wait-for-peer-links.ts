@@ -1,4 +1,7 @@
-/** Delays the restart of a voter while the other voters depend on it to reach each other. */
+/**
+ * Delays the restart of a voter while the other voters depend on it to reach each other, and finds those that can lead
+ * them afterward.
+ */
 
 import type { Self } from '../../model/agent-observed-state.ts';
 import { isOwnPodStaying } from '../../model/agent-observed-state.ts';
@@ -8,7 +11,7 @@ import { findUnconnectedPair } from '../../model/peer-links.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Log } from '../../runtime/logger.ts';
 import type { LeaveView } from '../decide/leave/prestop-decision-types.ts';
-import type { SiblingSurveyDeps } from '../observe/query-other-pods.ts';
+import type { LinkedVoter, SiblingSurveyDeps } from '../observe/query-other-pods.ts';
 import { queryLinks } from '../observe/query-other-pods.ts';
 
 export type PeerLinksDeps = SiblingSurveyDeps & {
@@ -21,32 +24,44 @@ export type PeerLinksDeps = SiblingSurveyDeps & {
 const WAIT_MS_MAX = 40_000;
 const POLL_MS = 250;
 
-/** Waits for at most two thirds of the hook's time. Returns whether it has waited, which outdates the view. */
+/**
+ * Waits for at most two thirds of the hook's time. Returns `reachableOrdinals` for a new view, or undefined if `view`
+ * still holds.
+ */
 export async function waitForPeerLinks(
   deps: PeerLinksDeps,
   view: LeaveView,
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<readonly number[] | undefined> {
   const { self, clock, logger } = deps;
-  const { intent, voters, calledAtMs, deadlineMs } = view;
+  const { intent, etcd, voters, calledAtMs, deadlineMs } = view;
   if (
     !intent.known ||
     voters.kind !== 'linearizable' ||
     isOwnPodStaying(intent.value, self) ||
     intent.value.statefulSetDeleting
   ) {
-    return false;
+    return undefined;
   }
 
   const ordinals = votersOf(voters.members)
     .flatMap((member) => ordinalOfMember(self.names, member) ?? [])
     .filter((ordinal) => ordinal < intent.value.replicas);
   const others = ordinals.filter((ordinal) => ordinal !== self.ordinal);
-  const findPair = async () =>
-    findUnconnectedPair(await Promise.all(others.map((ordinal) => queryLinks(deps, ordinal, signal))));
-  const pair = ordinals.includes(self.ordinal) && others.length > 1 ? await findPair() : undefined;
+  const restarts = ordinals.includes(self.ordinal);
+  const leads = etcd.kind === 'running' && etcd.status.leaderId === etcd.status.memberId;
+  if (others.length < 2 || !(restarts || leads)) {
+    return undefined;
+  }
+
+  const queryOthers = async () =>
+    (await Promise.all(others.map((ordinal) => queryLinks(deps, ordinal, signal)))).filter(
+      (voter) => voter !== undefined,
+    );
+  let linked = await queryOthers();
+  const pair = restarts ? findUnconnectedPair(linked) : undefined;
   if (pair === undefined) {
-    return false;
+    return leads && linked.length > 0 ? findReachableOrdinals(deps, linked, signal) : undefined;
   }
 
   logger.info(
@@ -56,6 +71,23 @@ export async function waitForPeerLinks(
   const untilMs = calledAtMs + Math.min(WAIT_MS_MAX, ((deadlineMs - calledAtMs) * 2) / 3);
   do {
     await clock.pause(POLL_MS, signal);
-  } while (clock.nowMs() < untilMs && !signal.aborted && (await findPair()) !== undefined);
-  return true;
+    linked = await queryOthers();
+  } while (clock.nowMs() < untilMs && !signal.aborted && findUnconnectedPair(linked) !== undefined);
+  return findReachableOrdinals(deps, linked, signal);
+}
+
+/** Returns the voters to whose peer URL all others can connect. A raft connection proves only one direction. */
+async function findReachableOrdinals(
+  { agents }: PeerLinksDeps,
+  voters: readonly LinkedVoter[],
+  signal: AbortSignal,
+): Promise<readonly number[]> {
+  const results = voters.map(async ({ ordinal }) => {
+    const callers = voters.filter((voter) => voter.ordinal !== ordinal);
+    const answers = await Promise.all(
+      callers.map(({ address }) => agents.canReach(address, ordinal, signal)),
+    );
+    return answers.every(Boolean) ? [ordinal] : [];
+  });
+  return (await Promise.all(results)).flat();
 }

@@ -56,16 +56,23 @@ async function surveySibling(
   return { ordinal, pod, agent };
 }
 
+/** A serving voter, and the address at which its agent has responded. */
+export type LinkedVoter = PeerLinks & { readonly ordinal: number; readonly address: AgentAddress };
+
 /** Returns the raft connections of another member. A member whose Pod is also stopping does not count. */
 export async function queryLinks(
   deps: SiblingSurveyDeps,
   ordinal: number,
   signal: AbortSignal,
-): Promise<PeerLinks | undefined> {
+): Promise<LinkedVoter | undefined> {
   const pod = await deps.api.readPod(memberNameOf(deps.names, ordinal), signal);
   const isStaying = pod.known && pod.value.kind === 'present' && pod.value.running && !pod.value.deleting;
   const addresses = isStaying ? addressesOf(deps, ordinal, pod) : [];
-  return (await Promise.all(addresses.map((address) => deps.agents.links(address, signal)))).find(Boolean);
+  const reports = addresses.map(async (address) => {
+    const links = await deps.agents.links(address, signal);
+    return links && { ...links, ordinal, address };
+  });
+  return (await Promise.all(reports)).find(Boolean);
 }
 
 /**

@@ -148,12 +148,12 @@ async function verifyWrites(
 async function verify(testbed: Testbed, etcdctl: Clients['etcdctl']): Promise<void> {
   const { space, signal } = testbed;
   const stored = await verifyWrites(testbed, etcdctl);
-  let watched: string[] = [];
-  while (!watched.includes(LAST_KEY) && space.view.pod(POD)?.ready) {
+  assert.match(await etcdctl('get', '/leased'), /^\/leased/, 'the lease is alive');
+  let watched: string[];
+  do {
     await delay(500, undefined, { signal });
     watched = keysIn(await space.kubectl.must(['logs', POD, '-c', 'watch']));
-  }
+  } while (!watched.includes(LAST_KEY) && space.view.pod(POD)?.ready);
   // A write that timed out can be committed after a later one, so the order is not compared.
   assert.deepEqual(watched.toSorted(), stored, 'the watcher has seen each write exactly once');
-  assert.match(await etcdctl('get', '/leased'), /^\/leased/, 'the lease is alive');
 }

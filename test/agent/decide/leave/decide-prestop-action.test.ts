@@ -169,6 +169,15 @@ describe('the next leader', () => {
     assert.equal(successorOf({ voters: ledBy(2, members), raftIndexes: progress(91n, 90n) }), memberId(0));
   });
 
+  it('is a voter that all others can reach, if one of them serves clients', () => {
+    const view = { voters: ledBy(2, members), raftIndexes: progress(91n, 90n) };
+    assert.equal(successorOf({ ...view, reachableOrdinals: [1] }), memberId(1));
+    assert.equal(successorOf({ ...view, reachableOrdinals: [0, 1] }), memberId(0));
+    assert.equal(successorOf({ ...view, reachableOrdinals: [] }), memberId(0));
+    const raftIndexes = new Map([[memberId(0), 91n]]);
+    assert.equal(successorOf({ ...view, raftIndexes, reachableOrdinals: [1] }), memberId(0));
+  });
+
   it('is chosen correctly among indexes that do not fit in a number', () => {
     const huge = 2n ** 63n;
     const raftIndexes = progress(huge, huge + 1n);
