@@ -33,6 +33,11 @@ type DefragProgress = {
    * defragmentation at startup, or may not have seen the request in time.
    */
   readonly restarted: ReadonlySet<EtcdId>;
+  /**
+   * A member whose old address can still be in DNS caches. It must not lead yet, because followers forward lease
+   * renewals to the leader's peer URL (F57).
+   */
+  readonly justRestarted?: EtcdId | undefined;
   /** The members that have transferred leadership. */
   readonly led: ReadonlySet<EtcdId>;
 };
@@ -66,9 +71,12 @@ export function planDefrag(
   }
 
   const leader = fragmented.find(({ member, status }) => status?.leaderId === member.id);
-  const successor = voters.find((voter) => !fragmented.includes(voter));
+  const done = voters.filter((voter) => !fragmented.includes(voter)).map(({ member }) => member);
+  const successor = done.find(({ id }) => id !== progress.justRestarted) ?? done[0];
   if (leader !== undefined && successor !== undefined) {
-    return { kind: 'hand-over', leader: leader.member, target: successor.member.id };
+    return successor.id === progress.justRestarted
+      ? { kind: 'wait', why: `DNS caches can still have the old address of ${successor.name}` }
+      : { kind: 'hand-over', leader: leader.member, target: successor.id };
   }
 
   const isLast = (voter: DefragCandidate): boolean => voter === leader || progress.led.has(voter.member.id);

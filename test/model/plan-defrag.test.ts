@@ -47,6 +47,14 @@ describe('defragmenting a cluster', () => {
     assert.deepEqual(step, { kind: 'hand-over', leader: aMember(0), target: memberId(2) });
   });
 
+  it('does not transfer leadership to a member whose old address can still be cached', () => {
+    const progress = { ...after([], [1]), justRestarted: memberId(1) };
+    const alone = planDefrag([voter(0, 50), voter(1, 0), voter(2, 50)], progress, RESTARTING);
+    assert.deepEqual(alone, { kind: 'wait', why: 'DNS caches can still have the old address of demo-1' });
+    const other = planDefrag([voter(0, 50), voter(1, 0), voter(2, 0)], progress, RESTARTING);
+    assert.deepEqual(other, { kind: 'hand-over', leader: aMember(0), target: memberId(2) });
+  });
+
   it('skips members that would gain little', () => {
     assert.deepEqual(planDefrag([voter(0, 10), voter(1, 29)], after([]), IN_PLACE), { kind: 'done' });
     const only = planDefrag([voter(0, 30)], after([]), IN_PLACE);

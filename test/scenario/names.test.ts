@@ -108,7 +108,7 @@ if (NAME_SERVER_ADDRESS === undefined) {
     ['restarts', (scenario: Scenario) => scenario.local().deletePod(3)],
     ['leaves', (scenario: Scenario) => scenario.local().scale(3)],
   ] as const) {
-    test(`F57: every member renews leases after a leader ${action} while one DNS cache has an old address`, async (t) => {
+    test(`F57: every member renews leases while one DNS cache has an old address, after a leader ${action}`, async (t) => {
       const addresses = await claimLoopbackAddresses();
       t.after(() => addresses[Symbol.asyncDispose]());
       const cache = await startNameServer(t, { address: addresses.of(9), port: 53 });

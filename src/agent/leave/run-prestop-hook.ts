@@ -23,6 +23,7 @@ import {
   type VotersSurveyDeps,
 } from '../observe/query-voters-for-membership.ts';
 import { readDesiredState } from '../observe/read-desired-state.ts';
+import type { PeerCheck } from './wait-for-peer-links.ts';
 
 export type LeaveDeps = VotersSurveyDeps & {
   readonly rules: Pick<Rules, 'decideLeave' | 'isOutdated'>;
@@ -39,8 +40,8 @@ export type LeaveDeps = VotersSurveyDeps & {
   readonly recordRemoval: (memberId: EtcdId) => Promise<void>;
   /** Returns the migration in progress. A deletion can remove the record and the permission to read it at any time. */
   readonly lastMigration?: () => MigrationRecord | undefined;
-  /** Called with the first view that has a member list. See `waitForPeerLinks`. */
-  readonly waitForPeers?: (view: LeaveView, signal: AbortSignal) => Promise<readonly number[] | undefined>;
+  /** Called with the first view that has a member list. */
+  readonly waitForPeers?: (view: LeaveView, signal: AbortSignal) => Promise<PeerCheck>;
   /** Called with each answer of the Kubernetes API, before the hook acts on it. */
   readonly onIntent?: (intent: LeaveView['intent']) => void;
   /** The Pod's termination grace period. */
@@ -129,13 +130,13 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
 
 /** The state that one call of the hook keeps between observations. */
 type HookState = LeaveRequests &
-  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting' | 'reachableOrdinals'> & {
+  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting' | 'failedCallers'> & {
     readonly hasCheckedPeers?: boolean;
   };
 
 function stateAfter(
   state: HookState,
-  { calledAtMs, intent, voters, isNamespaceDeleting, reachableOrdinals }: LeaveView,
+  { calledAtMs, intent, voters, isNamespaceDeleting, failedCallers }: LeaveView,
 ): HookState {
   const hasCheckedPeers = state.hasCheckedPeers || (intent.known && voters.kind === 'linearizable');
   return {
@@ -143,7 +144,7 @@ function stateAfter(
     calledAtMs,
     intent,
     hasCheckedPeers,
-    reachableOrdinals,
+    failedCallers,
     isNamespaceDeleting: isNamespaceDeleting === true,
   };
 }
@@ -154,14 +155,13 @@ async function observeWhenPeersConnect(
   signal: AbortSignal,
 ): Promise<{ readonly view: LeaveView; readonly askedAtMs: number }> {
   const askedAtMs = deps.clock.nowMs();
-  const view = await buildLeaveView(deps, state, signal);
-  const reachableOrdinals = state.hasCheckedPeers ? undefined : await deps.waitForPeers?.(view, signal);
-  if (reachableOrdinals === undefined) {
-    return { view, askedAtMs };
-  }
+  const observed = await buildLeaveView(deps, state, signal);
+  const check = state.hasCheckedPeers ? undefined : await deps.waitForPeers?.(observed, signal);
+  const view = { ...observed, failedCallers: check?.failedCallers ?? state.failedCallers };
   // The search for a new leader counts from the end of the wait.
-  const next = { ...stateAfter(state, view), reachableOrdinals, calledAtMs: deps.clock.nowMs() };
-  return observeWhenPeersConnect(deps, next, signal);
+  return check?.hasWaited
+    ? observeWhenPeersConnect(deps, { ...stateAfter(state, view), calledAtMs: deps.clock.nowMs() }, signal)
+    : { view, askedAtMs };
 }
 
 const NOT_QUERIED = unknown('the Kubernetes API was not queried');

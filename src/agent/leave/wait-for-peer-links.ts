@@ -20,19 +20,19 @@ export type PeerLinksDeps = SiblingSurveyDeps & {
   readonly logger: Log;
 };
 
+/** A wait outdates the view. */
+export type PeerCheck = Pick<LeaveView, 'failedCallers'> & { readonly hasWaited: boolean };
+
 /** DNS caches usually keep an old address for 30 s. */
 const WAIT_MS_MAX = 40_000;
 const POLL_MS = 250;
 
-/**
- * Waits for at most two thirds of the hook's time. Returns `reachableOrdinals` for a new view, or undefined if `view`
- * still holds.
- */
+/** Waits for at most two thirds of the hook's time. */
 export async function waitForPeerLinks(
   deps: PeerLinksDeps,
   view: LeaveView,
   signal: AbortSignal,
-): Promise<readonly number[] | undefined> {
+): Promise<PeerCheck> {
   const { self, clock, logger } = deps;
   const { intent, etcd, voters, calledAtMs, deadlineMs } = view;
   if (
@@ -41,7 +41,7 @@ export async function waitForPeerLinks(
     isOwnPodStaying(intent.value, self) ||
     intent.value.statefulSetDeleting
   ) {
-    return undefined;
+    return { hasWaited: false };
   }
 
   const ordinals = votersOf(voters.members)
@@ -51,7 +51,7 @@ export async function waitForPeerLinks(
   const restarts = ordinals.includes(self.ordinal);
   const leads = etcd.kind === 'running' && etcd.status.leaderId === etcd.status.memberId;
   if (others.length < 2 || !(restarts || leads)) {
-    return undefined;
+    return { hasWaited: false };
   }
 
   const queryOthers = async () =>
@@ -61,7 +61,8 @@ export async function waitForPeerLinks(
   let linked = await queryOthers();
   const pair = restarts ? findUnconnectedPair(linked) : undefined;
   if (pair === undefined) {
-    return leads && linked.length > 0 ? findReachableOrdinals(deps, linked, signal) : undefined;
+    const failedCallers = leads ? await countFailedCallers(deps, linked, others, signal) : undefined;
+    return { hasWaited: false, failedCallers };
   }
 
   logger.info(
@@ -73,21 +74,27 @@ export async function waitForPeerLinks(
     await clock.pause(POLL_MS, signal);
     linked = await queryOthers();
   } while (clock.nowMs() < untilMs && !signal.aborted && findUnconnectedPair(linked) !== undefined);
-  return findReachableOrdinals(deps, linked, signal);
+  return { hasWaited: true, failedCallers: await countFailedCallers(deps, linked, others, signal) };
 }
 
-/** Returns the voters to whose peer URL all others can connect. A raft connection proves only one direction. */
-async function findReachableOrdinals(
-  { agents }: PeerLinksDeps,
-  voters: readonly LinkedVoter[],
+/** Asks each caller to connect to the peer URL of each target. A raft connection proves only one direction. */
+async function countFailedCallers(
+  { agents, logger }: PeerLinksDeps,
+  callers: readonly LinkedVoter[],
+  targets: readonly number[],
   signal: AbortSignal,
-): Promise<readonly number[]> {
-  const results = voters.map(async ({ ordinal }) => {
-    const callers = voters.filter((voter) => voter.ordinal !== ordinal);
-    const answers = await Promise.all(
-      callers.map(({ address }) => agents.canReach(address, ordinal, signal)),
-    );
-    return answers.every(Boolean) ? [ordinal] : [];
+): Promise<ReadonlyMap<number, number>> {
+  const counts = targets.map(async (target) => {
+    const others = callers.filter(({ ordinal }) => ordinal !== target);
+    const answers = await Promise.all(others.map(({ address }) => agents.canReach(address, target, signal)));
+    const failed = others.filter((_, index) => !answers[index]).map(({ name }) => name);
+    if (failed.length > 0) {
+      logger.info(
+        { reason: 'PeersUnreachable' },
+        `${failed.join(', ')} cannot connect to the member with ordinal ${target}. Another voter is preferred as the next leader.`,
+      );
+    }
+    return [target, failed.length] as const;
   });
-  return (await Promise.all(results)).flat();
+  return new Map(await Promise.all(counts));
 }

@@ -26,6 +26,8 @@ import { checkReplacement, replacePod } from './replace-pod.ts';
 const POLL_MS = 1_000;
 /** Backing up or rewriting the largest database takes less time. After this timeout, Kubernetes retries the Job. */
 const WAIT_MS_MAX = 30 * 60_000;
+/** How long DNS caches usually keep the old address of a Pod. */
+const DNS_CACHE_MS = 30_000;
 
 class DefragDelayedError extends Error {
   readonly code = 'DEFRAG_DELAYED';
@@ -60,6 +62,7 @@ class DefragRun {
   readonly #defragmented = new Set<EtcdId>();
   readonly #restarted = new Set<EtcdId>();
   readonly #led = new Set<EtcdId>();
+  #lastRestart: { readonly id: EtcdId; readonly atMs: number } | undefined;
   #waitingSinceMs = performance.now();
 
   constructor(deps: DefragRunDeps) {
@@ -71,7 +74,9 @@ class DefragRun {
     const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
     while (!signal.aborted) {
       const candidates = await queryCandidates(this.#deps, signal);
-      const step = planDefrag(candidates, progress, config);
+      const last = this.#lastRestart;
+      const justRestarted = last && performance.now() - last.atMs < DNS_CACHE_MS ? last.id : undefined;
+      const step = planDefrag(candidates, { ...progress, justRestarted }, config);
       if (step.kind === 'done') {
         const members = new Set([...this.#defragmented, ...this.#restarted]).size;
         logger.info({ members }, 'nothing more to defragment');
@@ -161,6 +166,7 @@ class DefragRun {
       case 'replaced':
         logger.info({ member: name }, 'defragmented by a restart');
         this.#restarted.add(id);
+        this.#lastRestart = { id, atMs: performance.now() };
         this.#waitingSinceMs = performance.now();
         return;
       case 'refused':

@@ -38,8 +38,8 @@ export type LeaveView = LeaveRequests & {
   readonly voters: VotersReport;
   /** The raft index of each voter that responded. Used to choose the next leader. */
   readonly raftIndexes: ReadonlyMap<EtcdId, bigint>;
-  /** The voters to whose peer URL all other remaining voters can connect. Used to choose the next leader. */
-  readonly reachableOrdinals?: readonly number[] | undefined;
+  /** For each ordinal, how many remaining voters cannot connect to its peer URL. Used to choose the next leader. */
+  readonly failedCallers?: ReadonlyMap<number, number> | undefined;
 };
 
 /** All reasons that the preStop hook can report. */

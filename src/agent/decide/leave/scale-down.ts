@@ -150,7 +150,7 @@ function leave(view: LeaveView, quorum: Quorum, self: EtcdId, replicas: number):
 /**
  * Returns the next leader: the most up-to-date voter that responds and stays. The lowest ordinal wins a tie.
  *
- * Voters that all others can reach come first. A follower forwards lease renewals to the leader's peer URL, so leases
+ * Voters that the most others can reach come first. A follower forwards lease renewals to the leader's peer URL, so leases
  * expire while its DNS cache has the old address of a leader that has just restarted (F57).
  */
 export function chooseNextLeader(
@@ -168,18 +168,18 @@ export function chooseNextLeader(
       (ordinal === undefined || stays(ordinal))
     );
   });
-  const reachable = candidates.filter(
-    (member) =>
-      view.raftIndexes.has(member.id) && view.reachableOrdinals?.includes(ordinalOf(view.self, member) ?? -1),
-  );
 
   const progress = (member: ContactedMember): bigint => view.raftIndexes.get(member.id) ?? -1n;
-  return (reachable.length > 0 ? reachable : candidates).toSorted((a, b) => {
-    const ahead = progress(b) - progress(a);
-    return ahead !== 0n
-      ? Number(ahead > 0n) * 2 - 1
-      : (ordinalOf(view.self, a) ?? 99) - (ordinalOf(view.self, b) ?? 99);
-  })[0];
+  const failures = (member: ContactedMember): number =>
+    view.raftIndexes.has(member.id)
+      ? (view.failedCallers?.get(ordinalOf(view.self, member) ?? -1) ?? 0)
+      : quorum.members.length;
+  return candidates.toSorted(
+    (a, b) =>
+      failures(a) - failures(b) ||
+      Number(progress(b) - progress(a)) ||
+      (ordinalOf(view.self, a) ?? 99) - (ordinalOf(view.self, b) ?? 99),
+  )[0];
 }
 
 /**

@@ -169,13 +169,13 @@ describe('the next leader', () => {
     assert.equal(successorOf({ voters: ledBy(2, members), raftIndexes: progress(91n, 90n) }), memberId(0));
   });
 
-  it('is a voter that all others can reach, if one of them serves clients', () => {
+  it('is the voter that the most others can reach, among those that serve clients', () => {
     const view = { voters: ledBy(2, members), raftIndexes: progress(91n, 90n) };
-    assert.equal(successorOf({ ...view, reachableOrdinals: [1] }), memberId(1));
-    assert.equal(successorOf({ ...view, reachableOrdinals: [0, 1] }), memberId(0));
-    assert.equal(successorOf({ ...view, reachableOrdinals: [] }), memberId(0));
-    const raftIndexes = new Map([[memberId(0), 91n]]);
-    assert.equal(successorOf({ ...view, raftIndexes, reachableOrdinals: [1] }), memberId(0));
+    const failing = (...counts: number[]) => ({ ...view, failedCallers: new Map(counts.entries()) });
+    assert.equal(successorOf(failing(1, 0)), memberId(1));
+    assert.equal(successorOf(failing(2, 1)), memberId(1));
+    assert.equal(successorOf(failing(1, 1)), memberId(0));
+    assert.equal(successorOf({ ...failing(1, 0), raftIndexes: new Map([[memberId(0), 91n]]) }), memberId(0));
   });
 
   it('is chosen correctly among indexes that do not fit in a number', () => {
