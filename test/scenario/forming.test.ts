@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
-import { installedEtcd } from '../support/installed-etcd.ts';
+import { etcdutlOf, installedEtcdctl } from '../support/installed-etcd.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { startCluster, temporaryFolder } from './support/cluster-fixture.ts';
@@ -66,16 +66,15 @@ test('F4: a late Pod whose volume holds a restored backup quarantines the data a
   await waitUntilHealthy(scenario, 1);
   const writer = startWriter(scenario);
   await writer.waitForWrites(20);
-  const etcd = await installedEtcd(scenario.version, t.signal);
   const snapshot = join(temporaryFolder(t), 'snapshot.db');
-  execFileSync(join(dirname(etcd), 'etcdctl'), [
+  execFileSync(await installedEtcdctl(scenario.version, t.signal), [
     `--endpoints=${scenario.clientUrl(0)}`,
     'snapshot',
     'save',
     snapshot,
   ]);
   const paths = pathsOf(scenario.folder);
-  execFileSync(join(dirname(etcd), 'etcdutl'), [
+  execFileSync(await etcdutlOf(scenario.version, t.signal), [
     'snapshot',
     'restore',
     snapshot,

@@ -1,11 +1,10 @@
 /** F6, F34, F44, F57, F58 with members that reach each other by DNS name instead of by address, as on Kubernetes. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { PORTS, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
-import { installedEtcd } from '../support/installed-etcd.ts';
+import { installedEtcdctl } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
@@ -184,7 +183,7 @@ async function startNamedCluster(
 /** A follower forwards the renewal to the leader's peer URL, instead of sending it over its raft connection. */
 async function renewLeaseThrough(scenario: Scenario, ordinal: number): Promise<string> {
   const { signal } = scenario.t;
-  const etcdctl = join(dirname(await installedEtcd(scenario.version, signal)), 'etcdctl');
+  const etcdctl = await installedEtcdctl(scenario.version, signal);
   const lease = async (...args: string[]) => {
     const endpoint = `--endpoints=${scenario.clientUrl(ordinal)}`;
     return (await promisify(execFile)(etcdctl, [endpoint, 'lease', ...args], { signal, timeout: 30_000 }))

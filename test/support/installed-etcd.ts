@@ -20,6 +20,11 @@ export async function installedEtcd(version: string, signal: AbortSignal): Promi
   return found.etcd;
 }
 
+/** Returns the path of the installed etcdctl of `version`. */
+export async function installedEtcdctl(version: string, signal: AbortSignal): Promise<string> {
+  return join(dirname(await installedEtcd(version, signal)), 'etcdctl');
+}
+
 /** Returns the path of the installed etcdutl of `version`. */
 export async function etcdutlOf(version: string, signal: AbortSignal): Promise<string> {
   return join(dirname(await installedEtcd(version, signal)), 'etcdutl');

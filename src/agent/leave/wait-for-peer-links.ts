@@ -91,7 +91,7 @@ async function countFailedCallers(
     if (failed.length > 0) {
       logger.info(
         { reason: 'PeersUnreachable' },
-        `${failed.join(', ')} cannot connect to the member with ordinal ${target}. Another voter is preferred as the next leader.`,
+        `${failed.join(', ')} cannot connect to the member with ordinal ${target}.`,
       );
     }
     return [target, failed.length] as const;

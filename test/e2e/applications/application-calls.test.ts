@@ -5,11 +5,11 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
-import { installedEtcd } from '../../support/installed-etcd.ts';
+import { installedEtcdctl } from '../../support/installed-etcd.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import type { MountedConnection } from './outside-access.ts';
 import { createClusterWithUsers } from './outside-access.ts';
@@ -32,7 +32,7 @@ e2eTest(
       { name: 'cilium', connectionSecret: { keys: CILIUM_KEYS } },
       { name: 'vault', prefix: '/vault/', hasPassword: true },
     ]);
-    const program = join(dirname(await installedEtcd(DEFAULT_ETCD_VERSION, signal)), 'etcdctl');
+    const program = await installedEtcdctl(DEFAULT_ETCD_VERSION, signal);
     const etcdctlOf = ({ folder, values }: MountedConnection, files = ['ca.crt', 'tls.crt', 'tls.key']) => {
       const flags = [
         `--endpoints=${values['endpoint']}`,

@@ -1,12 +1,12 @@
 /** Runs docs/how-to/site-loss.md as written, on two Kubernetes clusters, with a kube-apiserver as the client of etcd. */
 import assert from 'node:assert/strict';
 import { globSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { kubernetesBinDirectory } from '../../../scripts/tools/kubernetes-binaries.ts';
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
-import { installedEtcd } from '../../support/installed-etcd.ts';
+import { installedEtcdctl } from '../../support/installed-etcd.ts';
 import { startRealApiServer } from '../../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../../support/real-api-server-client.ts';
 import { e2eTest } from '../support/e2e-test.ts';
@@ -70,11 +70,7 @@ async function createFirstCluster({ folder, signal }: Testbed, kubectl: Kubectl,
     `--key=${await save('app', 'tls.key')}`,
   ];
   const root = atob(await get(kubectl, `secret/${NAME}-root`, '.data.password'));
-  const etcdctl = createKubectl(
-    join(dirname(await installedEtcd(DEFAULT_ETCD_VERSION, signal)), 'etcdctl'),
-    undefined,
-    signal,
-  );
+  const etcdctl = createKubectl(await installedEtcdctl(DEFAULT_ETCD_VERSION, signal), undefined, signal);
   const keysAs = async (user: string): Promise<readonly string[]> => {
     const keys = await etcdctl.must([
       `--endpoints=${url}`,

@@ -150,8 +150,8 @@ function leave(view: LeaveView, quorum: Quorum, self: EtcdId, replicas: number):
 /**
  * Returns the next leader: the most up-to-date voter that responds and stays. The lowest ordinal wins a tie.
  *
- * Voters that the most others can reach come first. A follower forwards lease renewals to the leader's peer URL, so leases
- * expire while its DNS cache has the old address of a leader that has just restarted (F57).
+ * Voters that the most others can reach come first. A follower forwards lease renewals to the leader's peer URL, so
+ * leases expire while its DNS cache has the old address of a leader that has just restarted (F57).
  */
 export function chooseNextLeader(
   view: LeaveView,
