@@ -34,10 +34,10 @@ type DefragProgress = {
    */
   readonly restarted: ReadonlySet<EtcdId>;
   /**
-   * A member whose old address can still be in DNS caches. It must not lead yet, because followers forward lease
-   * renewals to the leader's peer URL (F57).
+   * The members whose old addresses can still be in DNS caches. They must not lead yet, because followers forward
+   * lease renewals to the leader's peer URL (F57).
    */
-  readonly justRestarted?: EtcdId | undefined;
+  readonly justRestarted?: readonly EtcdId[];
   /** The members that have transferred leadership. */
   readonly led: ReadonlySet<EtcdId>;
 };
@@ -72,9 +72,9 @@ export function planDefrag(
 
   const leader = fragmented.find(({ member, status }) => status?.leaderId === member.id);
   const done = voters.filter((voter) => !fragmented.includes(voter)).map(({ member }) => member);
-  const successor = done.find(({ id }) => id !== progress.justRestarted) ?? done[0];
+  const successor = done.find(({ id }) => !progress.justRestarted?.includes(id)) ?? done[0];
   if (leader !== undefined && successor !== undefined) {
-    return successor.id === progress.justRestarted
+    return progress.justRestarted?.includes(successor.id)
       ? { kind: 'wait', why: `DNS caches can still have the old address of ${successor.name}` }
       : { kind: 'hand-over', leader: leader.member, target: successor.id };
   }

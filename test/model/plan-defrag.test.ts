@@ -48,11 +48,13 @@ describe('defragmenting a cluster', () => {
   });
 
   it('does not transfer leadership to a member whose old address can still be cached', () => {
-    const progress = { ...after([], [1]), justRestarted: memberId(1) };
+    const progress = { ...after([], [1]), justRestarted: [memberId(1)] };
     const alone = planDefrag([voter(0, 50), voter(1, 0), voter(2, 50)], progress, RESTARTING);
     assert.deepEqual(alone, { kind: 'wait', why: 'DNS caches can still have the old address of demo-1' });
     const other = planDefrag([voter(0, 50), voter(1, 0), voter(2, 0)], progress, RESTARTING);
     assert.deepEqual(other, { kind: 'hand-over', leader: aMember(0), target: memberId(2) });
+    const both = { ...after([], [1, 2]), justRestarted: [memberId(1), memberId(2)] };
+    assert.deepEqual(planDefrag([voter(0, 50), voter(1, 0), voter(2, 0)], both, RESTARTING), alone);
   });
 
   it('skips members that would gain little', () => {

@@ -6,7 +6,7 @@
 import type { Self } from '../../model/agent-observed-state.ts';
 import { isOwnPodStaying } from '../../model/agent-observed-state.ts';
 import { votersOf } from '../../model/member.ts';
-import { ordinalOfMember } from '../../model/member-names-and-urls.ts';
+import { memberNameOf, ordinalOfMember } from '../../model/member-names-and-urls.ts';
 import { findUnconnectedPair } from '../../model/peer-links.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Log } from '../../runtime/logger.ts';
@@ -22,6 +22,12 @@ export type PeerLinksDeps = SiblingSurveyDeps & {
 
 /** A wait outdates the view. */
 export type PeerCheck = Pick<LeaveView, 'failedCallers'> & { readonly hasWaited: boolean };
+
+type OtherVoters = {
+  readonly ordinals: readonly number[];
+  readonly linked: readonly LinkedVoter[];
+  readonly stopping: readonly number[];
+};
 
 /** DNS caches usually keep an old address for 30 s. */
 const WAIT_MS_MAX = 40_000;
@@ -54,14 +60,10 @@ export async function waitForPeerLinks(
     return { hasWaited: false };
   }
 
-  const queryOthers = async () =>
-    (await Promise.all(others.map((ordinal) => queryLinks(deps, ordinal, signal)))).filter(
-      (voter) => voter !== undefined,
-    );
-  let linked = await queryOthers();
-  const pair = restarts ? findUnconnectedPair(linked) : undefined;
+  let found = await queryOthers(deps, others, signal);
+  const pair = restarts ? findUnconnectedPair(found.linked) : undefined;
   if (pair === undefined) {
-    const failedCallers = leads ? await countFailedCallers(deps, linked, others, signal) : undefined;
+    const failedCallers = leads ? await countFailedCallers(deps, found, signal) : undefined;
     return { hasWaited: false, failedCallers };
   }
 
@@ -72,27 +74,44 @@ export async function waitForPeerLinks(
   const untilMs = calledAtMs + Math.min(WAIT_MS_MAX, ((deadlineMs - calledAtMs) * 2) / 3);
   do {
     await clock.pause(POLL_MS, signal);
-    linked = await queryOthers();
-  } while (clock.nowMs() < untilMs && !signal.aborted && findUnconnectedPair(linked) !== undefined);
-  return { hasWaited: true, failedCallers: await countFailedCallers(deps, linked, others, signal) };
+    found = await queryOthers(deps, others, signal);
+  } while (clock.nowMs() < untilMs && !signal.aborted && findUnconnectedPair(found.linked) !== undefined);
+  return { hasWaited: true, failedCallers: await countFailedCallers(deps, found, signal) };
 }
 
-/** Asks each caller to connect to the peer URL of each target. A raft connection proves only one direction. */
+async function queryOthers(
+  deps: PeerLinksDeps,
+  ordinals: readonly number[],
+  signal: AbortSignal,
+): Promise<OtherVoters> {
+  const reports = await Promise.all(ordinals.map((ordinal) => queryLinks(deps, ordinal, signal)));
+  return {
+    ordinals,
+    linked: reports.filter((report) => typeof report === 'object'),
+    stopping: ordinals.filter((_, index) => reports[index] === 'stopping'),
+  };
+}
+
+/**
+ * Asks each voter to connect to the peer URL of the others, because a raft connection proves only one direction. A
+ * timeout is a failure, because an old address usually does not respond at all.
+ * All voters count for a Pod that is stopping, because they will soon lose their connections to it.
+ */
 async function countFailedCallers(
-  { agents, logger }: PeerLinksDeps,
-  callers: readonly LinkedVoter[],
-  targets: readonly number[],
+  { agents, names, logger }: PeerLinksDeps,
+  { ordinals, linked, stopping }: OtherVoters,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<number, number>> {
-  const counts = targets.map(async (target) => {
-    const others = callers.filter(({ ordinal }) => ordinal !== target);
+  const counts = ordinals.map(async (target) => {
+    if (stopping.includes(target)) {
+      return [target, ordinals.length] as const;
+    }
+
+    const others = linked.filter(({ ordinal }) => ordinal !== target);
     const answers = await Promise.all(others.map(({ address }) => agents.canReach(address, target, signal)));
     const failed = others.filter((_, index) => !answers[index]).map(({ name }) => name);
     if (failed.length > 0) {
-      logger.info(
-        { reason: 'PeersUnreachable' },
-        `${failed.join(', ')} cannot connect to the member with ordinal ${target}.`,
-      );
+      logger.info(`${failed.join(', ')} did not confirm a connection to ${memberNameOf(names, target)}.`);
     }
     return [target, failed.length] as const;
   });

@@ -59,15 +59,19 @@ async function surveySibling(
 /** A serving voter, and the address at which its agent has responded. */
 export type LinkedVoter = PeerLinks & { readonly ordinal: number; readonly address: AgentAddress };
 
-/** Returns the raft connections of another member. A member whose Pod is also stopping does not count. */
+/** Returns the raft connections of another member. A member whose Pod is also stopping is not asked. */
 export async function queryLinks(
   deps: SiblingSurveyDeps,
   ordinal: number,
   signal: AbortSignal,
-): Promise<LinkedVoter | undefined> {
+): Promise<LinkedVoter | 'stopping' | undefined> {
   const pod = await deps.api.readPod(memberNameOf(deps.names, ordinal), signal);
-  const isStaying = pod.known && pod.value.kind === 'present' && pod.value.running && !pod.value.deleting;
-  const addresses = isStaying ? addressesOf(deps, ordinal, pod) : [];
+  const present = pod.known && pod.value.kind === 'present' ? pod.value : undefined;
+  if (present?.deleting) {
+    return 'stopping';
+  }
+
+  const addresses = present?.running ? addressesOf(deps, ordinal, pod) : [];
   const reports = addresses.map(async (address) => {
     const links = await deps.agents.links(address, signal);
     return links && { ...links, ordinal, address };

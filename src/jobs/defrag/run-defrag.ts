@@ -62,7 +62,8 @@ class DefragRun {
   readonly #defragmented = new Set<EtcdId>();
   readonly #restarted = new Set<EtcdId>();
   readonly #led = new Set<EtcdId>();
-  #lastRestart: { readonly id: EtcdId; readonly atMs: number } | undefined;
+  readonly #replacedAtMs = new Map<EtcdId, number>();
+  #lastWait = '';
   #waitingSinceMs = performance.now();
 
   constructor(deps: DefragRunDeps) {
@@ -74,8 +75,9 @@ class DefragRun {
     const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
     while (!signal.aborted) {
       const candidates = await queryCandidates(this.#deps, signal);
-      const last = this.#lastRestart;
-      const justRestarted = last && performance.now() - last.atMs < DNS_CACHE_MS ? last.id : undefined;
+      const justRestarted = [...this.#replacedAtMs].flatMap(([id, atMs]) =>
+        performance.now() - atMs < DNS_CACHE_MS ? [id] : [],
+      );
       const step = planDefrag(candidates, { ...progress, justRestarted }, config);
       if (step.kind === 'done') {
         const members = new Set([...this.#defragmented, ...this.#restarted]).size;
@@ -166,7 +168,7 @@ class DefragRun {
       case 'replaced':
         logger.info({ member: name }, 'defragmented by a restart');
         this.#restarted.add(id);
-        this.#lastRestart = { id, atMs: performance.now() };
+        this.#replacedAtMs.set(id, performance.now());
         this.#waitingSinceMs = performance.now();
         return;
       case 'refused':
@@ -185,6 +187,10 @@ class DefragRun {
   }
 
   #wait(why: string): void {
+    if (why !== this.#lastWait) {
+      this.#deps.logger.info({ why }, 'waiting');
+      this.#lastWait = why;
+    }
     if (performance.now() - this.#waitingSinceMs > WAIT_MS_MAX) {
       throw new DefragDelayedError(`defragmentation made no progress for 30 minutes: ${why}`);
     }

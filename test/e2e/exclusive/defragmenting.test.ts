@@ -9,6 +9,7 @@ import { startWriter } from '../support/writer.ts';
 
 /** Covers the wait for the next minute, and a Job that may replace three Pods on a busy machine. */
 const JOB_SECONDS_MAX = 300;
+const DNS_CACHE_MS = 30_000;
 const VALUE = 'x'.repeat(900_000);
 
 type Method = 'online' | 'restart';
@@ -63,6 +64,13 @@ for (const { what, values, how, receivesSnapshot } of CASES) {
       if (how === 'restart') {
         // If the API server takes seconds to respond, a restarted member starts without defragmentation.
         assert.ok(membersOf('online').length < members.length, 'no member was defragmented at startup');
+        const timeOf = (line?: JobLine) => new Date(line?.time ?? Number.NaN).getTime();
+        const restartMs = timeOf(lines.find((line) => methodOf(line) === 'restart'));
+        const transferMs = timeOf(lines.find(({ leader }) => leader !== undefined));
+        assert.ok(
+          transferMs - restartMs >= DNS_CACHE_MS,
+          'a member led while its old address could be cached',
+        );
       }
       if (receivesSnapshot) {
         const agents = cluster.space.logs.lines('agent');
@@ -95,6 +103,7 @@ async function leaveFreeSpace(cluster: TestCluster, values: number): Promise<voi
 
 type JobLine = {
   readonly level: number;
+  readonly time: number | string;
   readonly member?: string;
   readonly leader?: string;
   readonly answer?: string;
