@@ -135,6 +135,18 @@ async function scaleTo(cluster: TestCluster, size: number): Promise<number> {
   return performance.now() - startedMs;
 }
 
+/**
+ * The operator holds the step from 2 to 1 as soon as it notices that the agent of demo-1 does not respond. The test
+ * therefore takes that step too, as if the agent had frozen just after the operator's check.
+ */
+async function scaleToOneWithFrozenAgent(cluster: TestCluster): Promise<void> {
+  const { kubectl, view } = cluster.space;
+  await signalContainer(cluster, 'demo-1', 'agent', 'SIGSTOP');
+  await cluster.edit({ size: 1 });
+  await view.until('demo-2 has left', () => cluster.status().members?.length === 2);
+  await kubectl.must(['scale', 'statefulset', 'demo', '--replicas=1']);
+}
+
 e2eTest(
   'F41: a voter that cannot leave in time gets its Pod back, and then leaves',
   { minutes: 8 },
@@ -146,8 +158,7 @@ e2eTest(
     const { view } = cluster.space;
     const first = view.pod('demo-1')?.uid;
 
-    await signalContainer(cluster, 'demo-1', 'agent', 'SIGSTOP');
-    await cluster.edit({ size: 1 });
+    await scaleToOneWithFrozenAgent(cluster);
     await view.until('demo-1 has a new Pod', () => (view.pod('demo-1')?.uid ?? first) !== first);
 
     await cluster.untilSettled({ size: 1 });
@@ -169,8 +180,7 @@ e2eTest(
     const first = memberId();
 
     // The preStop hook reads the size only after the operator has seen the revert.
-    await signalContainer(cluster, 'demo-1', 'agent', 'SIGSTOP');
-    await cluster.edit({ size: 1 });
+    await scaleToOneWithFrozenAgent(cluster);
     await view.until('demo-1 is being deleted', () => view.pod('demo-1')?.deleting === true);
     await cluster.edit({ size: 3 });
     await view.until(
