@@ -24,8 +24,11 @@ export type ExitCause =
 const SYSTEM_ERROR =
   /permission denied|operation not permitted|read-only file system|no space left|disk quota exceeded|file too large|too many open files|input\/output error|address already in use|cannot assign requested address|file already locked/;
 
-/** An error of the client server, such as an unusable cipher suite. A test start ends before that server runs. */
-const SERVING_ERROR = /listener failed/;
+/**
+ * An error of the client server, such as an unusable cipher suite. A test start ends before that server runs. The panic
+ * replaces the error of a listener if etcd has become ready on its data in the meantime.
+ */
+const SERVING_ERROR = /listener failed|send on closed channel/;
 
 /** A newer etcd wrote this data or leads this cluster. The wording differs between 3.5 and 3.6/3.7. */
 const NEWER_DATA = /version \\?"3\.\d+\.\d+\\?" is not supported|lower than determined cluster version/;

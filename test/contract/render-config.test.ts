@@ -4,7 +4,12 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { type EtcdStart, type RenderInput, renderConfig } from '../../src/adapters/etcd/render-config.ts';
+import {
+  type EtcdStart,
+  type RenderInput,
+  renderConfig,
+  renderTestConfig,
+} from '../../src/adapters/etcd/render-config.ts';
 import { EXTRA_ARGS, extraEntryOf } from '../../src/model/etcd-extra-args.ts';
 import { type EtcdVersion, maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { type EtcdFromFile, startEtcdFromFile } from '../support/etcd-from-file.ts';
@@ -81,6 +86,19 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.deepEqual(applied, expected);
       await etcd.line('ready to serve client requests');
       assert.equal((await fetch(`${url(2381)}/livez`)).ok, true);
+    });
+
+    // If etcd becomes ready while it closes after the invalid port, it panics instead of reporting that error.
+    it('ends a test start at the invalid port, and cannot become ready before that', async (context) => {
+      const cluster = await aCluster(context, etcdVersion);
+      await using etcd = await cluster.startTest();
+      assert.equal(await etcd.exited, 1, etcd.log());
+      assert.match(etcd.log().split('\n').at(-1) ?? '', /address 99999: invalid port/);
+      assert.match(
+        etcd.log(),
+        /switched to configuration voters=\(\w+ \w+\)/,
+        'the member alone is a quorum',
+      );
     });
 
     it('resumes on its data, and does not start a new cluster if the data is gone', async (context) => {
@@ -191,6 +209,7 @@ type ClusterUnderTest = {
   host(ordinal: number): string;
   input(ordinal: number, start: EtcdStart, changes?: Partial<RenderInput>): RenderInput;
   start(ordinal: number, start: EtcdStart, changes?: Partial<RenderInput>): Promise<EtcdFromFile>;
+  startTest(): Promise<EtcdFromFile>;
   listing(ordinal: number): { name: string; peerUrl: string };
   /** Returns `added`, or etcd's error message. */
   addLearner(ordinal: number): Promise<string>;
@@ -228,6 +247,8 @@ async function aCluster(context: TestContext, etcdVersion: EtcdVersion): Promise
     host: addresses.of,
     input,
     start: (ordinal, start, changes) => run(`${ordinal}.yaml`, renderConfig(input(ordinal, start, changes))),
+    startTest: () =>
+      run('test.yaml', renderTestConfig(input(0, { kind: 'seed', token: '', maxLearners: 1 }))),
     listing: (ordinal) => ({ name: `demo-${ordinal}`, peerUrl: `http://${addresses.of(ordinal)}:2380` }),
     addLearner: async (ordinal) => {
       const peerURLs = [`http://${addresses.of(ordinal)}:2380`];

@@ -60,6 +60,7 @@ const OUTSIDE_CAUSES = [
   ['a probe', { exitCode: 137, reason: 'Error', words: '' }, 'wait EtcdFails'],
   ['permissions', { ...DAMAGED, words: 'open db: permission denied' }, 'wait EtcdFails'],
   ['a cipher suite', { ...DAMAGED, words: '{"level":"fatal","msg":"listener failed"}' }, 'wait EtcdFails'],
+  ['a listener', { ...DAMAGED, words: 'panic: send on closed channel' }, 'wait EtcdFails'],
   ['the version', TOO_OLD, 'wait EtcdTooOld'],
 ] as const;
 
