@@ -63,6 +63,8 @@ e2eTest(
     await writer.finish();
     const { view } = cluster.space;
     const before = await readDurableState(cluster);
+    // Any member may have been the seed.
+    const whileForming = destructiveLines(cluster);
     const startedMs = performance.now();
     await replacePods(cluster, ['demo-1', 'demo-2'], { claims: true });
     const lost = await view.until('QuorumLost is True', () => condition(cluster, 'QuorumLost', 'True'));
@@ -76,7 +78,6 @@ e2eTest(
     assert.match(data.message, /demo-1/);
     assert.match(data.message, /demo-2/);
     await view.until('the phase is Failed', () => cluster.status().phase === 'Failed');
-    const calls = destructiveLines(cluster);
     // The operator records the survivor's applied index when its Pod becomes unready. The formation record is compared
     // below.
     const isAppliedIndexUpdate = ({ kind, change }: ObservedChange): boolean =>
@@ -87,7 +88,7 @@ e2eTest(
       QUIET_MS,
       (seen) => touchesMembers(seen) && !isAppliedIndexUpdate(seen),
     );
-    assert.deepEqual(destructiveLines(cluster), calls, 'destructive actions of the agents');
+    const calls = destructiveLines(cluster).filter((line) => !whileForming.includes(line));
     assert.deepEqual(calls, [], 'destructive actions of the agents');
     assert.deepEqual(
       await readDurableState(cluster),
@@ -222,7 +223,7 @@ async function readDurableState(cluster: TestCluster): Promise<DurableState> {
   };
 }
 
-/** Returns the log lines in which an agent other than demo-0 removed a member, quarantined data or claimed the seed. */
+/** Returns the log lines in which an agent removed a member, quarantined data or claimed the seed. */
 function destructiveLines({ space }: TestCluster): readonly string[] {
   return space.logs
     .lines('agent')
@@ -232,7 +233,6 @@ function destructiveLines({ space }: TestCluster): readonly string[] {
         line['decision'] === 'set-data-aside' ||
         line['decision'] === 'claim-seed',
     )
-    .filter(({ file }) => !file.startsWith('demo-0.'))
     .map(({ line }) => JSON.stringify(line));
 }
 
