@@ -107,7 +107,7 @@ export function renderTestConfig(input: Omit<RenderInput, 'start'>): string {
 
   return JSON.stringify({
     ...config,
-    // etcd panics if it becomes ready while it closes. Without this unreachable member, it has a quorum at once.
+    // etcd panics if it becomes ready during shutdown. This unreachable member prevents a quorum.
     'initial-cluster': `${config['initial-cluster']},absent=${input.names.peerScheme}://127.0.0.1:0`,
     'listen-peer-urls': `${input.names.peerScheme}://${host}:0`,
     'listen-client-urls': `${scheme}://${host}:0`,

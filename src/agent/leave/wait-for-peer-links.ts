@@ -95,7 +95,7 @@ async function queryOthers(
 /**
  * Asks each voter to connect to the peer URL of the others, because a raft connection proves only one direction. A
  * timeout is a failure, because an old address usually does not respond at all.
- * All voters count for a Pod that is stopping, because they will soon lose their connections to it.
+ * A stopping Pod counts as unreachable from every voter.
  */
 async function countFailedCallers(
   { agents, names, logger }: PeerLinksDeps,
