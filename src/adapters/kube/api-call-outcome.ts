@@ -80,6 +80,11 @@ export function failureText(failure: Failure): string {
   }
 }
 
+/** Returns whether a retry is likely to fail too. After 408 or 429, the API server is only busy or still starting. */
+export function isRejection(failure: Failure): boolean {
+  return failure.kind === 'refused' && failure.status !== 408 && failure.status !== 429;
+}
+
 /** Recognizes the message of the NamespaceLifecycle admission plugin (Kubernetes 1.22 to 1.34). */
 export function isNamespaceTerminating(failure: Failure): boolean {
   return failure.kind === 'refused' && failure.message.endsWith('because it is being terminated');

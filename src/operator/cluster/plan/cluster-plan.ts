@@ -397,6 +397,8 @@ export type Reconciled = ClusterPlan & {
 export type CertificatesResult = {
   /** Why the certificates do not match the spec, and what to do. */
   readonly problem: Problem<ConditionReason> | undefined;
+  /** Whether a retry can solve the problem without manual intervention. */
+  readonly isTemporary?: boolean;
   /** The current stage of a CA rotation, as a clause. Undefined if no rotation is in progress. */
   readonly rotation: string | undefined;
   /** The expiry of every stored certificate. */

@@ -5,6 +5,7 @@ import {
   type Failure,
   failureText,
   isNamespaceTerminating,
+  isRejection,
   type Outcome,
 } from '../../../adapters/kube/api-call-outcome.ts';
 import type {
@@ -141,14 +142,9 @@ export function failed(what: string, failure: Failure): ReconcileStepResult {
     return { kind: 'wait', why: 'the namespace is being deleted', afterMs: NAMESPACE_TERMINATING_MS };
   }
   const why = `${what}: ${failureText(failure)}`;
-  return failure.kind === 'refused' && !isTransient(failure.status)
+  return isRejection(failure)
     ? { kind: 'failed', why, problem: { reason: 'ObjectRefused', message: rejectionText(what, failure) } }
     : { kind: 'failed', why };
-}
-
-/** Returns whether the API server is only busy, or has not loaded its own objects yet. */
-function isTransient(status: number): boolean {
-  return status === 408 || status === 429;
 }
 
 function rejectionText(what: string, failure: Failure): string {

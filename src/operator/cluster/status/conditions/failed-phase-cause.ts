@@ -34,12 +34,13 @@ export function failureOf(observed: ObservedCluster, plan: Reconciled): Problem<
 
 function firstFailureOf(
   observed: ObservedCluster,
-  { blocked, problem, awaited }: Reconciled,
+  { blocked, problem, awaited, certificates }: Reconciled,
 ): Problem<ConditionReason> | undefined {
   if (blocked !== undefined && !USER_REQUESTED.has(blocked.reason)) {
     return blocked;
   }
-  if (problem !== undefined && observed.statefulSet === undefined) {
+  const isTemporary = certificates?.isTemporary === true && problem?.reason === 'CertificatesDelayed';
+  if (problem !== undefined && !isTemporary && observed.statefulSet === undefined) {
     return problem;
   }
   if (awaited?.reason === 'SimilarVolumesFound') {
