@@ -1,6 +1,7 @@
 /** Reads Kubernetes Events to find the warnings about stuck objects. */
 
 import { EVENT } from '../../../adapters/controller-runtime/events/build-event-object.ts';
+import type { KubeEvent } from '../../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import type { ObservedCluster, PodProblem } from '../../../resources/read/observed-cluster.ts';
@@ -76,6 +77,15 @@ const IGNORED_REASONS: ReadonlySet<string> = new Set([
   'ProbeWarning',
   'Provisioning',
 ]);
+
+/** The kubelet or the node authorizer has not seen a new Pod, a bound PVC, a Secret or a ConfigMap yet. */
+const KUBELET_RACE = /no relationship found between node|: PVC is not bound|failed to sync \w+ cache/;
+
+/** Such a race is common when a Pod starts, and the kubelet's retry succeeds. It is a problem only if it repeats. */
+function isFirstRace({ message = '', count = 1, series }: KubeEvent): boolean {
+  return KUBELET_RACE.test(message) && count <= 1 && series === undefined;
+}
+
 type Lookup = {
   /** When the owner first had a stuck object, on the monotonic clock. */
   readonly sinceMs: number;
@@ -161,6 +171,7 @@ export async function readNewestWarning(
     return undefined;
   }
   const events = listed.value
+    .filter((event) => !isFirstRace(event))
     .map(readEvent)
     .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
     .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));

@@ -21,6 +21,7 @@ type FakeEvent = {
   readonly type?: 'Normal';
   readonly by?: string;
   readonly message?: string;
+  readonly count?: number;
 };
 
 /** A fake API server that selects Events by UID, as a real one does. */
@@ -42,7 +43,7 @@ class Events {
   }
 
   #event(
-    { reason, ageMs = 0, type, by = 'one', message = `message of ${reason}` }: FakeEvent,
+    { reason, ageMs = 0, count = 1, type, by = 'one', message = `message of ${reason}` }: FakeEvent,
     index: number,
   ): AnyLiveObject {
     const lastTimestamp = new Date(this.clock.nowMs() - ageMs).toISOString();
@@ -54,6 +55,7 @@ class Events {
       reason,
       message,
       source,
+      count,
       lastTimestamp,
     };
   }
@@ -108,6 +110,21 @@ describe('the warning about a stuck object', () => {
     await lookUp();
     assert.equal(reasonOf(), 'FailedMount');
   });
+
+  for (const message of [
+    "failed to fetch PVC from API server: no relationship found between node 'node1' and this object",
+    'error processing PVC ns/data-demo-1: PVC is not bound',
+    'MountVolume.SetUp failed for volume "tls" : failed to sync secret cache: timed out waiting',
+  ]) {
+    it(`is a race of the kubelet only after a retry has failed too: ${message}`, async () => {
+      const reasonAfter = async (count: number) => {
+        const { lookUp, reasonOf } = setUp([{ reason: 'FailedMount', message, count }]);
+        await lookUp();
+        return reasonOf();
+      };
+      assert.deepEqual([await reasonAfter(1), await reasonAfter(2)], [undefined, 'FailedMount']);
+    });
+  }
 
   it('ignores Events from long before the object became stuck', async () => {
     const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate', ageMs: 60_000 }]);
