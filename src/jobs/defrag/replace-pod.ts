@@ -1,4 +1,4 @@
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import { failureText, isRejection } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject, Pod } from '../../adapters/kube/kubernetes-models.ts';
 import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
@@ -14,9 +14,6 @@ type PodReplacement =
   | { readonly kind: 'refused-for-now' | 'refused' | 'not-ready'; readonly why: string };
 
 const POLL_MS = 1_000;
-
-/** The response to an eviction that a PodDisruptionBudget blocks because another member is unavailable. */
-const TOO_MANY_REQUESTS = 429;
 
 /**
  * Evicts the Pod of a member so that Kubernetes replaces it. As in a node drain, the member transfers leadership before
@@ -36,8 +33,8 @@ export async function replacePod(
   const { uid } = before.value.metadata;
   const eviction = await api.evict(pod, uid, signal);
   if (eviction.kind !== 'done') {
-    const isPermanent = eviction.kind === 'refused' && eviction.status !== TOO_MANY_REQUESTS;
-    return { kind: isPermanent ? 'refused' : 'refused-for-now', why: failureText(eviction) };
+    // A PodDisruptionBudget blocks an eviction with 429 while another member is unavailable.
+    return { kind: isRejection(eviction) ? 'refused' : 'refused-for-now', why: failureText(eviction) };
   }
   const sinceMs = performance.now();
   while (performance.now() - sinceMs < waitMsMax) {

@@ -3,7 +3,7 @@
  * returns its status.
  */
 
-import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.ts';
+import { type Failure, failureText, isRejection } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kubernetes-models.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader, RecordClient } from '../../adapters/kube/object-client-interface.ts';
@@ -90,11 +90,9 @@ export async function ensureSafetyBackup(
     : statusAfterFailure(created);
 }
 
-const TOO_MANY_REQUESTS = 429;
-
 /** Abandons the backup if the API server rejected the request, for example because the namespace is being deleted. */
 function statusAfterFailure(failure: Failure): SafetyBackupStatus {
-  return failure.kind === 'refused' && failure.status !== TOO_MANY_REQUESTS
+  return isRejection(failure)
     ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
     : { kind: 'under-way' };
 }

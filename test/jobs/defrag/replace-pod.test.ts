@@ -39,6 +39,7 @@ describe('replacing the Pod of a member', () => {
 
   it('distinguishes a temporary denial from a permanent denial', async (t) => {
     for (const [status, kind] of [
+      [408, 'refused-for-now'],
       [429, 'refused-for-now'],
       [403, 'refused'],
     ] as const) {

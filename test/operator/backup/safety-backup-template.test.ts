@@ -52,3 +52,21 @@ describe('a safety backup in a namespace with many EtcdBackups', () => {
     assert.deepEqual(await ensureWith(async () => ({ kind: 'done', value: page })), ['under-way', []]);
   });
 });
+
+describe('a safety backup after a failed request', () => {
+  it('is given up only if the API server rejected the request', async () => {
+    for (const [status, kind] of [
+      [408, 'under-way'],
+      [429, 'under-way'],
+      [403, 'given-up'],
+    ] as const) {
+      const statusAndClaims = await ensureWith(async () => ({
+        kind: 'refused',
+        status,
+        reason: '',
+        message: 'no',
+      }));
+      assert.deepEqual(statusAndClaims, [kind, []], `HTTP ${status}`);
+    }
+  });
+});
