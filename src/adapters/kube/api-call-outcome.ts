@@ -80,7 +80,7 @@ export function failureText(failure: Failure): string {
   }
 }
 
-/** Returns whether a retry is likely to fail too. After 408 or 429, the API server is only busy or still starting. */
+/** Returns whether the API server rejected the request. After 408 or 429, it is only busy or still starting. */
 export function isRejection(failure: Failure): boolean {
   return failure.kind === 'refused' && failure.status !== 408 && failure.status !== 429;
 }

@@ -94,7 +94,10 @@ export async function ensureSafetyBackup(
 function statusAfterFailure(failure: Failure): SafetyBackupStatus {
   return isRejection(failure)
     ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
-    : { kind: 'under-way' };
+    : {
+        kind: 'under-way',
+        problem: `A request for the EtcdBackup failed: ${failureText(failure)}. The operator keeps retrying.`,
+      };
 }
 
 async function findTemplate(

@@ -11,10 +11,9 @@ const aBackup = (name: string, spec: object) => ({
 const RUNS = Array.from({ length: 1_200 }, (_, run) => aBackup(`auth-${run}`, { clusterName: 'auth' }));
 const SCHEDULE = aBackup('shop-nightly', { clusterName: 'shop', schedule: '@daily' });
 
-/** Returns the kind of the status, and the PVCs of the backups that were created. */
-async function ensureWith(list: ObjectReader['list']) {
-  const claims: string[] = [];
-  const status = await ensureSafetyBackup(
+/** Adds the PVC of each backup that is created to `claims`. */
+function ensure(list: ObjectReader['list'], claims: string[] = []) {
+  return ensureSafetyBackup(
     {
       reader: { read: async () => ({ kind: 'not-found', message: '' }), list },
       records: {
@@ -27,7 +26,12 @@ async function ensureWith(list: ObjectReader['list']) {
     { namespace: 'team', cluster: 'shop', operationId: 'before', templateName: undefined, nowMs: 0 },
     new AbortController().signal,
   );
-  return [status?.kind, claims];
+}
+
+/** Returns the kind of the status, and the PVCs of the backups that were created. */
+async function ensureWith(list: ObjectReader['list']) {
+  const claims: string[] = [];
+  return [(await ensure(list, claims))?.kind, claims];
 }
 
 describe('a safety backup in a namespace with many EtcdBackups', () => {
@@ -54,7 +58,7 @@ describe('a safety backup in a namespace with many EtcdBackups', () => {
 });
 
 describe('a safety backup after a failed request', () => {
-  it('is given up only if the API server rejected the request', async () => {
+  it('is abandoned only if the API server rejected the request', async () => {
     for (const [status, kind] of [
       [408, 'under-way'],
       [429, 'under-way'],
@@ -68,5 +72,12 @@ describe('a safety backup after a failed request', () => {
       }));
       assert.deepEqual(statusAndClaims, [kind, []], `HTTP ${status}`);
     }
+  });
+
+  it('says why it has not started', async () => {
+    assert.deepEqual(await ensure(async () => ({ kind: 'unknown', why: 'failed calling webhook' })), {
+      kind: 'under-way',
+      problem: 'A request for the EtcdBackup failed: failed calling webhook. The operator keeps retrying.',
+    });
   });
 });

@@ -1,7 +1,7 @@
 import { pause } from '../../../runtime/abort-signals.ts';
 import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { failureText } from '../../kube/api-call-outcome.ts';
+import { failureText, isRejection } from '../../kube/api-call-outcome.ts';
 import type { RecordClient } from '../../kube/object-client-interface.ts';
 import {
   EVENT,
@@ -199,7 +199,7 @@ class TallyingRecorder implements EventRecorder {
       case 'unknown':
         return { isFinal: false, text: failureText(written) };
       default: {
-        const isBusy = written.kind === 'refused' && written.status === 429;
+        const isBusy = written.kind === 'refused' && !isRejection(written);
         return { isFinal: !isBusy, text: failureText(written) };
       }
     }

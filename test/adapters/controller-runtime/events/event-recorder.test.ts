@@ -229,6 +229,14 @@ describe('event recorder limits and failures', () => {
     assert.deepEqual(written(), [{ reason: 'A', count: 2 }]);
   });
 
+  it('retries an Event after a request timeout', async (t) => {
+    const { recorder, events, ends } = aFixture(t);
+    events.mode = { kind: 'refused', status: 408, reason: 'Timeout', message: 'too slow' };
+    recorder.record(SUBJECT, HELD);
+    await ends(1);
+    assert.equal(events.calls.length, 4);
+  });
+
   it('re-creates an Event that has expired', async (t) => {
     const { recorder, events, ends, written } = aFixture(t);
     recorder.record(SUBJECT, HELD);

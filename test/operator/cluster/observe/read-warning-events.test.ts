@@ -116,7 +116,7 @@ describe('the warning about a stuck object', () => {
     'error processing PVC ns/data-demo-1: PVC is not bound',
     'MountVolume.SetUp failed for volume "tls" : failed to sync secret cache: timed out waiting',
   ]) {
-    it(`is a race of the kubelet only after a retry has failed too: ${message}`, async () => {
+    it(`is reported for a race of the kubelet only if the race repeats: ${message}`, async () => {
       const reasonAfter = async (count: number) => {
         const { lookUp, reasonOf } = setUp([{ reason: 'FailedMount', message, count }]);
         await lookUp();
