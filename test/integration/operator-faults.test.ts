@@ -178,11 +178,8 @@ describe('a spec whose certificates are unavailable', () => {
       const namespace = await testbed.namespace();
       startOperator(t, testbed);
       const cluster = await createCluster(testbed, namespace, 'demo', { size: 1, security: { tls } });
-      const failed = await cluster.until(
-        'reported',
-        (each) => conditionOf(each, 'TLSReady')?.reason === reason,
-      );
-      assert.equal(valueAt(failed, 'status.phase'), 'Failed');
+      const failed = await cluster.until('reported', (each) => valueAt(each, 'status.phase') === 'Failed');
+      assert.equal(conditionOf(failed, 'TLSReady')?.reason, reason);
       assert.deepEqual(await podsOf(testbed.client(), cluster), []);
       const set = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
       assert.equal(set.status, 404);

@@ -61,7 +61,7 @@ function agentsOf({ name, namespace }: ClusterObjectSet): HttpClient {
 }
 
 /** The metadata of every object that the fake API server returns. */
-const metadataIn = ({ name, cluster }: ClusterObjectSet) => ({
+export const metadataIn = ({ name, cluster }: ClusterObjectSet) => ({
   labels: { [CLUSTER_LABEL]: name, 'app.kubernetes.io/managed-by': 'quorate' },
   ownerReferences: [
     { apiVersion: 'etcd.etcd.io/v1alpha1', kind: 'EtcdCluster', name, uid: cluster.metadata.uid },
@@ -125,7 +125,7 @@ export async function startupRequests(): Promise<readonly RecordedRequest[]> {
   return asked;
 }
 
-function depsOf(
+export function depsOf(
   world: ClusterObjectSet,
   other: ClusterObjectSet,
   api: ReturnType<typeof createHttpObjectClient>,

@@ -160,7 +160,7 @@ async function withLastingError(
     return outcome;
   }
   const problem = state.error.record(end.why);
-  return problem === undefined ? outcome : { ...outcome, end: { problem, ...end } };
+  return problem === undefined ? outcome : { ...outcome, isLasting: true, end: { problem, ...end } };
 }
 
 /** Requeues for the times at which the plan or the status can change although no watched object does. */
@@ -217,7 +217,7 @@ function hasSameSpecAndData(one: ClusterObservation, other: ClusterObservation):
   );
 }
 
-function resultsOf({ tls, auth, upgrade, end }: ClusterPlanOutcome): Partial<Reconciled> {
+function resultsOf({ tls, auth, upgrade, end, isLasting = false }: ClusterPlanOutcome): Partial<Reconciled> {
   const ofAuth = auth?.result?.kind === 'blocked' ? auth.result.problem : undefined;
   const problem =
     (end.kind === 'failed' ? end.problem : undefined) ??
@@ -227,6 +227,7 @@ function resultsOf({ tls, auth, upgrade, end }: ClusterPlanOutcome): Partial<Rec
     certificates: tls?.result,
     auth: auth?.result,
     ...(problem === undefined ? {} : { problem }),
+    isLasting,
     awaited,
     ...(upgrade !== undefined && 'queued' in upgrade ? { upgradeQueued: upgrade.queued } : {}),
   };

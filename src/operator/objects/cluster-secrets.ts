@@ -1,4 +1,4 @@
-import { type Failure, failureText, isRejection } from '../../adapters/kube/api-call-outcome.ts';
+import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject, Secret } from '../../adapters/kube/kubernetes-models.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
@@ -14,8 +14,8 @@ export type SecretsFailure =
   | { readonly kind: 'name-taken'; readonly secret: string }
   /** The operator lacks the RBAC permissions. */
   | { readonly kind: 'forbidden'; readonly message: string }
-  /** Any other failure. `isTemporary` means that a retry can succeed without manual intervention. */
-  | { readonly kind: 'failed'; readonly why: string; readonly isTemporary?: boolean };
+  /** A failure that may be temporary. */
+  | { readonly kind: 'failed'; readonly why: string };
 
 /** Thrown when a required Secret cannot be read or written. */
 export class SecretsError extends Error {
@@ -143,5 +143,5 @@ function secretsFailureOf(failure: Failure): SecretsFailure {
   // Kubernetes also responds with 403 if a ResourceQuota is exceeded, which no RoleBinding can fix.
   return failure.kind === 'refused' && failure.status === 403 && !why.includes('exceeded quota')
     ? { kind: 'forbidden', message: why }
-    : { kind: 'failed', why, isTemporary: !isRejection(failure) };
+    : { kind: 'failed', why };
 }

@@ -221,7 +221,7 @@ describe('the certificate reconciler', () => {
   it('creates no CA while the existing Secrets cannot be read', async (t) => {
     const { reconcile, records } = aTlsCluster(t);
     records.mode = { kind: 'unknown', why: 'no answer in time' };
-    assert.deepEqual(await reconcile(), { kind: 'failed', why: 'no answer in time', isTemporary: true });
+    assert.deepEqual(await reconcile(), { kind: 'failed', why: 'no answer in time' });
     records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
     assert.equal((await reconcile()).kind, 'forbidden');
     assert.ok(records.calls.every((call) => call.startsWith('read ')));

@@ -388,6 +388,8 @@ export type Reconciled = ClusterPlan & {
   readonly auth?: AuthResult | undefined;
   /** The problem that stopped the reconcile, which may require manual intervention. */
   readonly problem?: Problem<ConditionReason>;
+  /** Whether reconciles have failed for longer than a temporary error lasts. */
+  readonly isLasting?: boolean;
   /** What the reconcile is waiting for. */
   readonly awaited?: Problem<ConditionReason> | undefined;
   /** Why the cluster does not have the Pod template of this operator yet. */
@@ -397,8 +399,6 @@ export type Reconciled = ClusterPlan & {
 export type CertificatesResult = {
   /** Why the certificates do not match the spec, and what to do. */
   readonly problem: Problem<ConditionReason> | undefined;
-  /** Whether a retry can solve the problem without manual intervention. */
-  readonly isTemporary?: boolean;
   /** The current stage of a CA rotation, as a clause. Undefined if no rotation is in progress. */
   readonly rotation: string | undefined;
   /** The expiry of every stored certificate. */

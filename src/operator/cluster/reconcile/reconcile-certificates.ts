@@ -62,10 +62,9 @@ export async function reconcileClusterCertificates(
   const reconciled = await deps.reconciler.reconcile(request, signal);
   if (reconciled.kind !== 'kept') {
     const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
-    const isTemporary = reconciled.kind === 'failed' && reconciled.isTemporary === true;
     // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
     return {
-      result: { problem, isTemporary, rotation: undefined, expiries: deps.reconciler.expiries() },
+      result: { problem, rotation: undefined, expiries: deps.reconciler.expiries() },
       available: undefined,
     };
   }

@@ -1,4 +1,4 @@
-/** The certificate status while other changes to a cluster are blocked, or while its Secrets are not accessible. */
+/** The certificate status while all other changes to a cluster are blocked. */
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
@@ -9,7 +9,6 @@ import {
   reconcileClusterCertificates,
 } from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
 import { evaluateAllConditions } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
-import { failureOf } from '../../../../src/operator/cluster/status/conditions/failed-phase-cause.ts';
 import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
 import { OperatorClientCertificates } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
@@ -71,19 +70,6 @@ async function anOperator(t: TestContext) {
       const ready = findings.find(({ type }) => type === 'TLSReady');
       return [plan.blocked?.reason, ready?.reason, outcome.result?.expiries.length];
     },
-    /** Reconciles a cluster without a StatefulSet. Returns the reasons of its problem and of the phase `Failed`. */
-    create: async () => {
-      const { observed, plan } = start.withoutSet().withoutPods();
-      const { result } = await reconcileClusterCertificates(
-        deps,
-        { ...around, ...observed, ...unused },
-        plan,
-        t.signal,
-      );
-      const problem = result?.problem;
-      const failure = failureOf(observed, { ...plan, certificates: result, ...(problem && { problem }) });
-      return [problem?.reason, failure?.reason];
-    },
   };
 }
 
@@ -105,29 +91,6 @@ describe('a cluster whose plan is blocked', () => {
       );
       records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
       assert.deepEqual(await renewAfter(1, spec), [reason, 'SecretsForbidden', 5], 'expiry is still tracked');
-    });
-  }
-});
-
-describe('a new cluster whose Secrets cannot be written', () => {
-  const CASES = [
-    ['the garbage collector has removed a Secret', { kind: 'not-found', message: 'not found' }, false],
-    ['a Secret has changed', { kind: 'conflict', reason: 'Conflict', message: 'modified' }, false],
-    ['the API server does not respond', { kind: 'unknown', why: 'timeout' }, false],
-    ['the API server is busy', { kind: 'refused', status: 429, reason: '', message: 'busy' }, false],
-    ['a quota is exceeded', { kind: 'refused', status: 403, reason: '', message: 'exceeded quota: x' }, true],
-    ['a policy denies them', { kind: 'refused', status: 422, reason: 'Invalid', message: 'denied' }, true],
-  ] as const;
-
-  for (const [what, failure, hasFailed] of CASES) {
-    it(`has ${hasFailed ? '' : 'not '}failed if ${what}`, async (t) => {
-      const { create, records } = await anOperator(t);
-      records.read = async () => ({ kind: 'not-found', message: 'not found' });
-      records.create = async () => failure;
-      assert.deepEqual(await create(), [
-        'CertificatesDelayed',
-        hasFailed ? 'CertificatesDelayed' : undefined,
-      ]);
     });
   }
 });

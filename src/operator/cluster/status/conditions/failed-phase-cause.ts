@@ -22,6 +22,13 @@ import { migrationFailureOf } from '../migration-status.ts';
 /** Reasons for a blocked plan that are not failures, because the user requested them. */
 const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);
 
+/** Problems that a retry often solves. They fail a new cluster only if they last. */
+const OFTEN_TEMPORARY: ReadonlySet<string> = new Set<ConditionReason>([
+  'CertificatesDelayed',
+  'IssuerPending',
+  'IssuerUnavailable',
+]);
+
 /**
  * Returns the cause of the failure, or undefined if the cluster has not failed. Without access to its certificates, the
  * operator applies nothing, so the remedy for any other cause has no effect until that access is granted.
@@ -34,14 +41,17 @@ export function failureOf(observed: ObservedCluster, plan: Reconciled): Problem<
 
 function firstFailureOf(
   observed: ObservedCluster,
-  { blocked, problem, awaited, certificates }: Reconciled,
+  { blocked, problem, awaited, isLasting }: Reconciled,
 ): Problem<ConditionReason> | undefined {
   if (blocked !== undefined && !USER_REQUESTED.has(blocked.reason)) {
     return blocked;
   }
-  const isTemporary = certificates?.isTemporary === true && problem?.reason === 'CertificatesDelayed';
-  if (problem !== undefined && !isTemporary && observed.statefulSet === undefined) {
-    return problem;
+  if (problem !== undefined && observed.statefulSet === undefined) {
+    // A restarted operator does not know how long the problem has lasted.
+    const hadFailed = observed.cluster.status?.phase === 'Failed';
+    if (isLasting === true || hadFailed || !OFTEN_TEMPORARY.has(problem.reason)) {
+      return problem;
+    }
   }
   if (awaited?.reason === 'SimilarVolumesFound') {
     return awaited;
