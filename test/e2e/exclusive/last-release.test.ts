@@ -36,18 +36,20 @@ e2eTest(
 
       await runSchedule(cluster, 'first');
 
-      /** Writes a key, and returns a time at which the archive has it. Its snapshot is from the previous release. */
-      const mark = async (phase: string): Promise<string> => {
-        await put(cluster, `phase/${phase}`, 'yes');
-        const timeMs = Date.now();
-        const check = (backup: unknown): boolean =>
-          Date.parse(String(valueAt(backup, 'status.archive.newestTime'))) > timeMs + 2_000;
-        await untilObject(testbed, {
+      const untilArchived = (timeMs: number) =>
+        untilObject(testbed, {
           kind: 'etcdbackup',
           name: 'nightly',
           what: 'the archive is current',
-          check,
+          check: (backup) => Date.parse(String(valueAt(backup, 'status.archive.newestTime'))) > timeMs,
         });
+      /** Writes a key, and returns a time at which the archive has it. Its snapshot is from the previous release. */
+      const mark = async (phase: string): Promise<string> => {
+        // A rollout interrupts the continuous backup, which cannot date the changes that it catches up with.
+        await untilArchived(Date.now());
+        await put(cluster, `phase/${phase}`, 'yes');
+        const timeMs = Date.now();
+        await untilArchived(timeMs + 2_000);
         await runSchedule(cluster, phase);
         return new Date(timeMs + 1_000).toISOString();
       };
