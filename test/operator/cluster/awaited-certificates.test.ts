@@ -60,6 +60,10 @@ describe('a new cluster without its certificates', () => {
   const CASES = [
     ['the garbage collector removes a Secret', {}, anError(404, 'NotFound', 'gone'), 'CertificatesDelayed'],
     ['a webhook for Secrets is down', {}, anError(500, 'InternalError', 'no webhook'), 'CertificatesDelayed'],
+    ['a Secret has changed', {}, anError(409, 'Conflict', 'modified'), 'CertificatesDelayed'],
+    ['the API server does not respond', {}, { kind: 'unknown', why: 'timeout' }, 'CertificatesDelayed'],
+    ['writes of Secrets are throttled', {}, anError(429, 'TooManyRequests', 'busy'), 'CertificatesDelayed'],
+    ['a policy denies Secrets', {}, anError(422, 'Invalid', 'denied'), 'CertificatesDelayed'],
     ['a quota is exceeded', {}, anError(403, 'Forbidden', 'exceeded quota: x'), 'CertificatesDelayed'],
     ['cert-manager has not issued them', ISSUED, undefined, 'IssuerPending'],
     ['the API server is busy', ISSUED, anError(429, 'TooManyRequests', 'busy'), 'IssuerUnavailable'],
