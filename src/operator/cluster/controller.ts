@@ -29,6 +29,7 @@ import type { ClusterStates } from './reconcile/cluster-state.ts';
 import type { SecretsAccess } from './reconcile/reconcile-certificates.ts';
 import type { StepsOutcome } from './reconcile/run-reconcile-steps.ts';
 import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
+import { OFTEN_TEMPORARY } from './status/conditions/failed-phase-cause.ts';
 import { authEvents, event } from './status/events/cluster-events.ts';
 import {
   type ClusterReportDeps,
@@ -155,7 +156,8 @@ async function withLastingError(
     return { step: 'reconcile', end: { kind: 'failed', why: errorText(err) } };
   });
   const { end } = outcome;
-  if (end.kind !== 'failed') {
+  // A problem that is reported immediately must not shorten the time that the next one gets.
+  if (end.kind !== 'failed' || (end.problem !== undefined && !OFTEN_TEMPORARY.has(end.problem.reason))) {
     state.error.clear();
     return outcome;
   }

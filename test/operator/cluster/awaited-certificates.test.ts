@@ -20,19 +20,21 @@ function anError(status: number, reason: string, message: string): ApiResponse {
   return { kind: 'answered', status, body: JSON.stringify({ kind: 'Status', reason, message }) };
 }
 
-/** Returns the phase and the reason of `Progressing` after 0, 9 and 10 s, while writes of certificates get `answer`. */
-async function statusOverTime(t: TestContext, tls: object, answer?: ApiResponse, phase = 'Creating') {
-  const spec = { size: 3, version: '3.6.16', security: { tls } };
+function aNewCluster(t: TestContext, tls: object, size = 3) {
+  const spec = { size, version: '3.6.16', security: { tls } };
   const world = aClusterObjectSet({ spec, record: undefined, pods: 0, claims: 0, hasSet: false });
-  Object.assign(world.cluster, { status: { phase } });
   const transport = aRecordingTransport(['new'], metadataIn(world), []);
   const failing = 'issuerRef' in tls ? '/certificates' : '/secrets';
+  let answer: ApiResponse | undefined;
   let status = '';
   const exchange = async (request: ApiRequest, signal: AbortSignal) => {
     const { method, path, body = '' } = request;
     if (path.includes('/status')) {
       const sent = JSON.parse(body).status;
-      status = `${sent.phase} ${sent.conditions.find(({ type }: { type: string }) => type === 'Progressing').reason}`;
+      const reasonOf = (name: string) =>
+        sent.conditions.find(({ type }: { type: string }) => type === name).reason;
+      Object.assign(world.cluster, { status: sent });
+      status = `${sent.phase} ${reasonOf('Ready')} ${reasonOf('Progressing')}`;
     }
     if (path.includes('/persistentvolumeclaims?')) {
       return NO_CLAIMS;
@@ -45,14 +47,20 @@ async function statusOverTime(t: TestContext, tls: object, answer?: ApiResponse,
   const api = createHttpObjectClient({ transport: { ...transport, exchange }, fieldManager: 'quorate' });
   const clock = aManualClock(Date.parse('2026-01-02T03:14:05Z'));
   const events = { record: () => {}, forget: () => {}, run: async () => {} };
-  const deps = depsOf(world, world, api, events, clock, t.signal);
-  const seen: string[] = [];
-  for (const ms of [0, 9_000, 1_000]) {
-    clock.advance(ms);
-    await reconcileCluster(deps, `${world.namespace}/${world.name}`, t.signal);
-    seen.push(status);
-  }
-  return seen;
+  const startOperator = () => depsOf(world, world, api, events, clock, t.signal);
+  let deps = startOperator();
+  return {
+    restartOperator() {
+      deps = startOperator();
+    },
+    /** Returns the phase and the reasons of `Ready` and `Progressing`. Writes of certificates get `nextAnswer`. */
+    async statusAfter(ms: number, nextAnswer?: ApiResponse) {
+      answer = nextAnswer;
+      clock.advance(ms);
+      await reconcileCluster(deps, `${world.namespace}/${world.name}`, t.signal);
+      return status;
+    },
+  };
 }
 
 describe('a new cluster without its certificates', () => {
@@ -71,16 +79,34 @@ describe('a new cluster without its certificates', () => {
 
   for (const [what, tls, answer, reason] of CASES) {
     it(`fails only after 10 s if ${what}`, async (t) => {
-      const expected = ['Creating', 'Creating', 'Failed'].map((phase) => `${phase} ${reason}`);
-      assert.deepEqual(await statusOverTime(t, tls, answer), expected);
+      const { statusAfter } = aNewCluster(t, tls);
+      assert.equal(await statusAfter(0, answer), `Creating ${reason} ${reason}`);
+      assert.equal(await statusAfter(9_000, answer), `Creating ${reason} ${reason}`);
+      assert.equal(await statusAfter(1_000, answer), `Failed ${reason} ${reason}`);
     });
   }
 
   it('stays failed when the operator restarts', async (t) => {
-    assert.equal((await statusOverTime(t, ISSUED, undefined, 'Failed'))[0], 'Failed IssuerPending');
+    const { statusAfter, restartOperator } = aNewCluster(t, ISSUED);
+    await statusAfter(0);
+    await statusAfter(10_000);
+    restartOperator();
+    assert.equal(await statusAfter(0), 'Failed IssuerPending IssuerPending');
+  });
+
+  it('gets the full 10 s after another cause is fixed', async (t) => {
+    const { statusAfter } = aNewCluster(t, {});
+    const busy = anError(429, 'TooManyRequests', 'busy');
+    assert.match(await statusAfter(0, anError(403, 'Forbidden', 'no')), /^Failed SecretsForbidden/);
+    assert.match(await statusAfter(60_000, busy), /^Creating CertificatesDelayed/);
+    assert.match(await statusAfter(10_000, busy), /^Failed CertificatesDelayed/);
+  });
+
+  it('is not ready if its size is 0', async (t) => {
+    assert.match(await aNewCluster(t, ISSUED, 0).statusAfter(0), /^Stopped IssuerPending/);
   });
 
   it('fails immediately if a Secret in its spec is missing', async (t) => {
-    assert.equal((await statusOverTime(t, { caSecret: 'own-ca' }))[0], 'Failed SecretMissing');
+    assert.match(await aNewCluster(t, { caSecret: 'own-ca' }).statusAfter(0), /^Failed SecretMissing/);
   });
 });

@@ -63,6 +63,7 @@ export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 
 
 export type ClusterPlanOutcome = StepsOutcome & {
   readonly isBlocked?: boolean;
+  /** Whether reconciles have failed for longer than a temporary error lasts. */
   readonly isLasting?: boolean;
   readonly obstacles?: Obstacles;
   /** Undefined if the reconcile stopped before this step. */

@@ -128,7 +128,7 @@ function clientEndpoints(
 /**
  * Returns the phase of a cluster. Every reconcile derives the phase again, so `Failed` clears when its cause does. The
  * previous phase is used only to distinguish similar states: a member that joins for the first time (Creating, Scaling)
- * from a member that returns (Recovering). No decision depends on the phase.
+ * from a member that returns (Recovering), and a new problem from a lasting one. No decision depends on the phase.
  */
 export function clusterPhase(
   observed: ObservedCluster,

@@ -101,10 +101,15 @@ function stoppedByTakeover(observed: ObservedCluster): Verdict | undefined {
   return superseded && { ...superseded, status: 'False' };
 }
 
+/** Without a StatefulSet, a problem keeps the cluster from being ready even if it is not a failure yet. */
+function obstacleOf(observed: ObservedCluster, plan: Reconciled): Reconciled['problem'] {
+  return failureOf(observed, plan) ?? (observed.statefulSet === undefined ? plan.problem : undefined);
+}
+
 function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
-  const failure = failureOf(observed, plan);
-  if (failure !== undefined) {
-    return verdict('False', failure.reason, failure.message);
+  const obstacle = obstacleOf(observed, plan);
+  if (obstacle !== undefined) {
+    return verdict('False', obstacle.reason, obstacle.message);
   }
 
   const size = desiredSizeOf(observed);

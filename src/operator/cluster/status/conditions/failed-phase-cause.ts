@@ -23,7 +23,7 @@ import { migrationFailureOf } from '../migration-status.ts';
 const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);
 
 /** Problems that a retry often solves. They fail a new cluster only if they last. */
-const OFTEN_TEMPORARY: ReadonlySet<string> = new Set<ConditionReason>([
+export const OFTEN_TEMPORARY: ReadonlySet<string> = new Set<ConditionReason>([
   'CertificatesDelayed',
   'IssuerPending',
   'IssuerUnavailable',
@@ -47,9 +47,7 @@ function firstFailureOf(
     return blocked;
   }
   if (problem !== undefined && observed.statefulSet === undefined) {
-    // A restarted operator does not know how long the problem has lasted.
-    const hadFailed = observed.cluster.status?.phase === 'Failed';
-    if (isLasting === true || hadFailed || !OFTEN_TEMPORARY.has(problem.reason)) {
+    if (!OFTEN_TEMPORARY.has(problem.reason) || isLasting === true || hadLasted(observed)) {
       return problem;
     }
   }
@@ -63,6 +61,12 @@ function firstFailureOf(
         failedRestore(observed) ??
         unhandledLoss(observed) ??
         lostRecord(observed));
+}
+
+/** Returns whether the stored status reports a lasting problem, because a restarted operator does not know its age. */
+function hadLasted({ cluster: { status } }: ObservedCluster): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  return status?.phase === 'Failed' && OFTEN_TEMPORARY.has(ready?.reason ?? '');
 }
 
 /** Returns a data loss unless a recovery is running, in which case no manual intervention is needed. */
