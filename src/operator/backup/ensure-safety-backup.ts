@@ -94,10 +94,7 @@ export async function ensureSafetyBackup(
 function statusAfterFailure(failure: Failure): SafetyBackupStatus {
   return isRejection(failure)
     ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
-    : {
-        kind: 'under-way',
-        problem: `A request for the EtcdBackup failed: ${failureText(failure)}. The operator keeps retrying.`,
-      };
+    : { kind: 'under-way', problem: `A request to the API server failed: ${failureText(failure)}.` };
 }
 
 async function findTemplate(

@@ -77,7 +77,7 @@ describe('a safety backup after a failed request', () => {
   it('says why it has not started', async () => {
     assert.deepEqual(await ensure(async () => ({ kind: 'unknown', why: 'failed calling webhook' })), {
       kind: 'under-way',
-      problem: 'A request for the EtcdBackup failed: failed calling webhook. The operator keeps retrying.',
+      problem: 'A request to the API server failed: failed calling webhook.',
     });
   });
 });
