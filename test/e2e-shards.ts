@@ -105,7 +105,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
         'chart-plugin',
         'chart-volumes',
       ],
-      ...['waiting/chart-renewed-ca', 'exclusive/chart-cert-manager'],
+      ...['exclusive/chart-renewed-ca', 'exclusive/chart-cert-manager'],
     ),
     // The two versions differ in how they apply, wait and roll back.
     e2e(

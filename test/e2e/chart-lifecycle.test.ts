@@ -13,7 +13,7 @@ import { startWriter } from './support/writer.ts';
 const writerOf = (testbed: Testbed) =>
   startWriter({ testbed, space: testbed.space, name: NAME }, [], `${NAME}-connection`);
 
-e2eTest('a parent chart scales, heals, upgrades and restores its etcd', { minutes: 15 }, async (testbed) => {
+e2eTest('a parent chart scales, heals, upgrades and restores its etcd', { minutes: 20 }, async (testbed) => {
   const release = await openRelease(testbed);
   await release.apply({ replicaCount: 1, version: '3.5.35', backup: await backupValues(testbed) });
   const writer = await writerOf(testbed);

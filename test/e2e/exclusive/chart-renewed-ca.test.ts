@@ -1,4 +1,7 @@
-/** cert-manager renews a CA with a lifetime of minutes, and the clusters keep accepting new connections. */
+/**
+ * cert-manager renews a CA with a lifetime of minutes, and the clusters keep accepting new connections. Two clusters
+ * that restart under load use two cores fully, so no other file runs at the same time.
+ */
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
