@@ -11,6 +11,7 @@ import {
   mayServe,
   waitsWithoutData,
 } from '../../../../cluster/members/member-health.ts';
+import { findCondition } from '../../../../cluster/status-conditions.ts';
 import { quorumOf } from '../../../../model/member.ts';
 import type { Problem } from '../../../../model/problem-reason-and-message.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
@@ -64,9 +65,9 @@ function firstFailureOf(
 }
 
 /** Returns whether the stored status reports a lasting problem, because a restarted operator does not know its age. */
-function hadLasted({ cluster: { status } }: ObservedCluster): boolean {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  return status?.phase === 'Failed' && OFTEN_TEMPORARY.has(ready?.reason ?? '');
+function hadLasted(observed: ObservedCluster): boolean {
+  const ready = findCondition(observed.cluster.status, 'Ready');
+  return observed.cluster.status?.phase === 'Failed' && OFTEN_TEMPORARY.has(ready?.reason ?? '');
 }
 
 /** Returns a data loss unless a recovery is running, in which case no manual intervention is needed. */
